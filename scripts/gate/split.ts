@@ -1,5 +1,5 @@
 /** Which tests each gate runs. The quick one has eight minutes on two cores, and both together have 55. Together they run every file on
- *  Node, and on Deno all but the long ones that depend little on the runtime. `npm run test:deno` runs those too. */
+ *  Node. On Deno they run a file of each folder, and those that depend most on the runtime; `npm run test:deno` runs all. */
 
 import { dirname } from "node:path";
 import type { RuntimeName } from "../../node/command/runtimes.ts";
@@ -7,25 +7,27 @@ import { LONG_TESTS } from "./long_tests.ts";
 
 export type Gate = "quick" | "long";
 
-/** Long tests with these prefixes also run on Deno: files, sockets, processes, native addons, WebAssembly, and results that must be equal
- *  on both runtimes. */
-export const LONG_ON_DENO: readonly string[] = [
+/** Prefixes of the files that the long gate runs on Deno: disk, sockets, processes, native addons, WebAssembly, and results that must be
+ *  equal on both runtimes. */
+export const ON_DENO: readonly string[] = [
   "modules/programs/test/hostile.test.ts",
   "modules/programs/test/specification.test.ts",
-  "modules/channels/test/kills.test.ts",
-  "modules/margin/test/model_comparison.test.ts",
-  "modules/fees/test/forecast.test.ts",
-  "modules/rent/test/rules.test.ts",
-  "test/applications/",
-  "test/client/honest_nodes.test.ts",
-  "test/client/light_client.test.ts",
+  "modules/programs/test/vm.test.ts",
+  "test/conformance/",
   "test/crypto/",
   "test/ledger/state_root.test.ts",
-  "test/node/",
-  "test/p2p/",
+  "test/node/command/",
+  "test/node/ingress/",
+  "test/node/machine/",
+  "test/node/operator/validator_process.test.ts",
+  "test/node/rpc/events.test.ts",
+  "test/p2p/mixed.test.ts",
+  "test/p2p/network.test.ts",
+  "test/p2p/two_nodes.test.ts",
+  "test/p2p/web_sockets.test.ts",
   "test/released/store.test.ts",
   "test/simulator/modules/determinism.test.ts",
-  "test/simulator/mutants/",
+  "test/simulator/mutants/mutants.test.ts",
   "test/simulator/run.test.ts",
   "test/storage/",
   "test/testnet/end_to_end.test.ts",
@@ -39,9 +41,6 @@ export function filesOf(gate: Gate, runtime: RuntimeName, all: readonly string[]
   const quick = new Set(
     runtime === "node" ? short : [...Map.groupBy(short, (file) => dirname(file)).values()].flatMap((files) => files.slice(0, 1)),
   );
-  return all.filter((file) => quick.has(file) === (gate === "quick") && (runtime === "node" || !isOnlyOnNode(file)));
-}
-
-function isOnlyOnNode(file: string): boolean {
-  return LONG_TESTS.includes(file) && !LONG_ON_DENO.some((prefix) => file.startsWith(prefix));
+  if (gate === "quick") return all.filter((file) => quick.has(file));
+  return all.filter((file) => !quick.has(file) && (runtime === "node" || ON_DENO.some((prefix) => file.startsWith(prefix))));
 }

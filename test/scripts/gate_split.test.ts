@@ -4,17 +4,25 @@ import { dirname } from "node:path";
 import t from "tap";
 import { listChecks } from "../../scripts/gate/checks.ts";
 import { LONG_TESTS } from "../../scripts/gate/long_tests.ts";
-import { filesOf, LONG_ON_DENO } from "../../scripts/gate/split.ts";
+import { filesOf, ON_DENO } from "../../scripts/gate/split.ts";
 import { findTestFiles } from "../../scripts/gate/test_files.ts";
 
 const all = findTestFiles([]);
 
-const onDeno = all.filter((file) => !LONG_TESTS.includes(file) || LONG_ON_DENO.some((prefix) => file.startsWith(prefix)));
+const filesOn = (runtime) => ["quick", "long"].map((gate) => filesOf(gate, runtime, all));
 
-for (const [runtime, files] of Object.entries({ node: all, deno: onDeno })) {
-  t.test(`filesOf: on ${runtime} the two gates run each of its files once, and the quick one a file of every folder`, async (t) => {
-    const [quick, long] = ["quick", "long"].map((gate) => filesOf(gate, runtime, all));
-    t.strictSame([...quick, ...long].sort(), files);
+t.test("filesOf: on Node the two gates run every file once", async (t) => {
+  t.strictSame(filesOn("node").flat().sort(), all);
+});
+
+t.test("filesOf: on Deno they run every listed file once", async (t) => {
+  const isListed = (file) => ON_DENO.some((prefix) => file.startsWith(prefix));
+  t.strictSame(filesOn("deno").flat().filter(isListed).sort(), all.filter(isListed));
+});
+
+for (const runtime of ["node", "deno"]) {
+  t.test(`filesOf: on ${runtime} the quick gate runs a file of every folder`, async (t) => {
+    const [quick] = filesOn(runtime);
     t.strictSame(new Set(quick.map((file) => dirname(file))), new Set(all.map((file) => dirname(file))));
   });
 }
@@ -26,9 +34,9 @@ t.test("LONG_TESTS: each is a file that exists", async (t) => {
   );
 });
 
-t.test("LONG_ON_DENO: each prefix selects a long test", async (t) => {
+t.test("ON_DENO: each prefix selects a file", async (t) => {
   t.strictSame(
-    LONG_ON_DENO.filter((prefix) => !LONG_TESTS.some((file) => file.startsWith(prefix))),
+    ON_DENO.filter((prefix) => !all.some((file) => file.startsWith(prefix))),
     [],
   );
 });
