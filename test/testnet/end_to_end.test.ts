@@ -4,7 +4,6 @@ import { spawn } from "node:child_process";
 import { existsSync } from "node:fs";
 import process from "node:process";
 import t, { type Test } from "tap";
-import { systemCodeOf } from "../../node/command/failure.ts";
 import { commandLineOf, findRuntime, OWN_RUNTIME, PROJECT_ROOT } from "../../node/command/runtimes.ts";
 import { openRelease } from "../released/released_network.ts";
 import { type Event, type Outcome, runTestnet } from "./run_testnet.ts";
@@ -140,22 +139,18 @@ t.test("TN7: testnet: SIGINT without --duration, ends well, checks what there wa
   checkNothingLeft(t, outcome);
 });
 
-/** All of the group may have ended after the first signal. */
-function killGroupIfThere(pid: number): void {
-  try {
-    process.kill(-pid, "SIGINT");
-  } catch (error) {
-    if (systemCodeOf(error) !== "ESRCH") throw error;
-  }
-}
-
 t.test(
   "testnet: Ctrl-C through npm or deno task, which goes to the whole group and comes twice, exit code 0 and nothing is left",
   async (t) => {
+    let validator: number;
     const interrupt = (event: Event, pid: number): void => {
+      if (event.type === "ready") validator = event.pid;
       if (event.type !== "cluster") return;
+      // The stopped validator holds up the end. A signal that came after it would kill npm, which then has no handler.
+      process.kill(validator, "SIGSTOP");
       process.kill(-pid, "SIGINT");
-      setTimeout(() => killGroupIfThere(pid), 100);
+      setTimeout(() => process.kill(-pid, "SIGINT"), 100);
+      setTimeout(() => process.kill(validator, "SIGCONT"), 500);
     };
     const outcome = await runTestnet(["--load", "0", "--validators", "1"], interrupt, { isTyped: true });
     t.equal(outcome.exitCode, 0, outcome.stderr);
