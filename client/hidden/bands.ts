@@ -18,6 +18,7 @@ import { idOf } from "../modules/session.ts";
 import { bandOf, type HiddenContext, type HiddenOptions, type OwnState, type PoolName, pause, refusal, SEND_KEYS } from "./context.ts";
 import { requireBand } from "./deals.ts";
 import { renewalOf, takeoverOf } from "./operations.ts";
+import type { OpenedPosition } from "./proven.ts";
 import { priceOfValue, type StoredMember } from "./views.ts";
 import { leastEquity, withChange } from "./wallet.ts";
 
@@ -54,8 +55,8 @@ export interface HiddenKeeper {
 }
 
 const NO_CHANGE = { size: 0n, cash: 0n };
-/** A taker gives up this share of a lot's value, so that its price still holds after a small move. */
-const SLACK = 0.0025;
+/** PM12: a taker gives up this share of a lot's value, so that its price still holds after a move in the owner's favour. */
+const SLACK = { losing: 0.0025, gaining: 0.01 } as const;
 const KEEPER_MS = { look: 200, proof: 1_000, afterError: 1_000 } as const;
 
 export async function renew(context: HiddenContext, request: HiddenRenewal): Promise<Receipt & { readonly rate: string }> {
@@ -168,12 +169,14 @@ async function openedPositions(
   context: HiddenContext,
   { stored: { value, lotValue }, wallet, report }: OwnState,
 ): Promise<TakenPosition[]> {
-  return (await context.proven.opened(report)).flatMap(({ owner, band, lots }) => {
-    if (owner === wallet.owner) return [];
-    const moved = value + Math.sign(lots) * Math.floor(SLACK * lotValue);
-    const price = Math.min(Math.max(takeoverPriceOf(lots, band, { value: moved, lotValue }), band.low), band.high);
-    return [{ owner, lots, price }];
-  });
+  const opened = (await context.proven.opened(report)).filter(({ owner }) => owner !== wallet.owner);
+  return opened.map((position) => ({ owner: position.owner, lots: position.lots, price: offeredPriceOf(position, { value, lotValue }) }));
+}
+
+export function offeredPriceOf({ band, lots }: Omit<OpenedPosition, "owner">, { value, lotValue }: Valuation): number {
+  const slack = lots * (value - band.centre) > 0 ? SLACK.gaining : SLACK.losing;
+  const moved = value + Math.sign(lots) * Math.floor(slack * lotValue);
+  return Math.min(Math.max(takeoverPriceOf(lots, band, { value: moved, lotValue }), band.low), band.high);
 }
 
 /** PM12: while the pool is held at an edge, its value is not the market's, and a takeover would lose the difference. */
