@@ -18,7 +18,7 @@ import { idOf } from "../modules/session.ts";
 import { bandOf, type HiddenContext, type HiddenOptions, type OwnState, type PoolName, pause, refusal, SEND_KEYS } from "./context.ts";
 import { requireBand } from "./deals.ts";
 import { renewalOf, takeoverOf } from "./operations.ts";
-import type { OpenedPosition } from "./proven.ts";
+import type { OpenedPosition, ProvenMember } from "./proven.ts";
 import { priceOfValue, type StoredMember } from "./views.ts";
 import { leastEquity, withChange } from "./wallet.ts";
 
@@ -72,17 +72,21 @@ export async function renew(context: HiddenContext, request: HiddenRenewal): Pro
   });
 }
 
+/** `known` is a state that was just proven. The first attempt uses it, since another reading may wait for a certificate. */
 export async function take(
   context: HiddenContext,
   request: HiddenTakeover,
+  known?: OwnState & { readonly member: ProvenMember },
 ): Promise<Receipt & { readonly positions: readonly HiddenPosition[] }> {
   checkKeys(request, ["pool", "rate", "owners", ...SEND_KEYS], 'take({ pool: "BTC-PERP" })');
   const { pool: name, rate, owners: given, ...how } = request;
   if (given !== undefined && !Array.isArray(given)) throw inputError("`owners` must be a list of accounts.");
   const owners = given?.map((owner) => idOf(owner, "owners"));
   const pool = await context.numberOf(name);
+  let first = known;
   return context.submit(how, async () => {
-    const state = await context.readFunded(pool, "margin");
+    const state = first ?? (await context.readFunded(pool, "margin"));
+    first = undefined;
     const { stored, market } = state;
     if (state.member.status !== "free") throw refusal("lapsed");
     const band = bandOf(state, rate);
@@ -152,7 +156,7 @@ async function act(
     return { type: "renewed", height, rate };
   }
   if (takes !== true || worthTaking(state, await openedPositions(context, state), bandOf(state)).length === 0) return undefined;
-  const { height, positions } = await take(context, { pool, signal });
+  const { height, positions } = await take(context, { pool, signal }, state);
   return { type: "taken", height, positions };
 }
 
