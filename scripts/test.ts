@@ -1,4 +1,4 @@
-/** The gate: format, lint, tidy, types, tests on Node and on Deno. `npm test` runs its quick part, `npm run test:long` all the rest.
+/** The gate: format, lint, tidy, types, tests on Node and on Deno. `npm test` runs its quick part, `npm run test:long` the long one.
  *  Nothing is tried twice. The last line is `N passed, N failed` (and `, N skipped`): test cases on each runtime, and checks. */
 
 import { EXIT_CODES } from "../node/command/failure.ts";
@@ -26,7 +26,7 @@ const CHECK_GROUPS: Readonly<Record<Part, readonly CheckGroup[]>> = {
 };
 
 const OPTIONS = {
-  long: { type: "boolean", about: "the long gate: all that the quick one leaves out" },
+  long: { type: "boolean", about: "the long gate: slow checks and tests" },
   only: { type: "string", multiple: true, value: "PART", about: `one part: ${PARTS.join(", ")}; may be repeated` },
   jobs: { type: "string", value: "N", about: "processes at a time (2)" },
   help: { type: "boolean", short: "h", about: "this text" },

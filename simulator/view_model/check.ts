@@ -22,7 +22,7 @@ export interface Network {
 }
 
 /** The views that a network can have. Validators that disagree on the parent can disagree on the leader, so an honest leader's block may
- *  have a rival, which is never fast. */
+ *  conflict with a second one, which is never fast. */
 export function setupsOf({ weights, byzantine, hasFastBlocks, blocks }: Network): Setup[] {
   const honest: Proposal[] = [hasFastBlocks, false].map((mayBeFast) => ({ byzantineProposer: undefined, mayBeFast }));
   const leaders = new Map(byzantine.map((validator) => [weights[validator], validator])).values();
