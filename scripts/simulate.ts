@@ -19,6 +19,7 @@ import { runScenario, ScenarioError } from "../simulator/run.ts";
 import { clustersOf } from "../simulator/scenario/clusters.ts";
 import { describeScenario } from "../simulator/scenario/describe.ts";
 import { expandEpochSeed, expandSeed } from "../simulator/scenario/expand.ts";
+import { withFastFinality } from "../simulator/scenario/finality.ts";
 import { findScenario } from "../simulator/scenario/library.ts";
 import { writeScenario } from "../simulator/scenario/write.ts";
 import { shrink } from "../simulator/shrink.ts";
@@ -85,14 +86,15 @@ async function playEpochScenarios(wanted: string, modules: readonly SimulatedMod
 }
 
 function* casesOf(options: SimulateOptions, startedMs: number): Generator<SweepCase> {
+  const isFast = options.finality === "fast";
   if (options.scenario !== undefined) {
     const scenario = withChosen(readScenarioOrFail(options.scenario, options.modules), options);
-    return yield { name: options.scenario, seed: scenario.seed, scenario };
+    return yield { name: options.scenario, seed: scenario.seed, scenario: isFast ? withFastFinality(scenario) : scenario };
   }
   const endMs = options.lastsMs === undefined ? undefined : startedMs + options.lastsMs;
   for (let seed = options.first; endMs === undefined ? seed <= options.last : performance.now() < endMs; seed++) {
     const scenario = seedWithChosen(options.epochs ? expandEpochSeed(seed) : expandSeed(seed), options);
-    yield { name: scenario.name, seed, scenario };
+    yield { name: scenario.name, seed, scenario: isFast ? withFastFinality(scenario) : scenario };
   }
 }
 
@@ -133,8 +135,9 @@ function reportFailure(options: SimulateOptions, failure: SweepFailure, say: Say
 function replayCommand(options: SimulateOptions, { seed }: SweepCase): string {
   const what =
     options.scenario === undefined ? `${options.epochs ? "--epochs " : ""}--seed ${seed}` : `--scenario ${quoted(options.scenario)}`;
+  const finality = options.finality === "fast" ? ["--finality fast"] : [];
   const commit = commitOf();
-  return `npm run simulate -- ${[...moduleArguments(options), what].join(" ")}${options.signatures === "bls" ? " --bls" : ""}${commit === undefined ? "" : `   # at commit ${commit}`}`;
+  return `npm run simulate -- ${[...moduleArguments(options), ...finality, what].join(" ")}${options.signatures === "bls" ? " --bls" : ""}${commit === undefined ? "" : `   # at commit ${commit}`}`;
 }
 
 function commitOf(): string | undefined {

@@ -15,6 +15,8 @@ export interface SimulateOptions extends ModuleOptions {
   readonly story: string | undefined;
   /** Seeds of the family whose validator sets change. */
   readonly epochs: boolean;
+  /** With "standard", a scenario keeps what it says itself. */
+  readonly finality: "standard" | "fast";
   readonly signatures: SignatureTier;
   readonly shrink: boolean;
   readonly lastsMs: number | undefined;
@@ -36,6 +38,7 @@ export const SIMULATE_OPTIONS = {
   scenario: { type: "string", value: "NAME|FILE", about: "run a built-in scenario, or a YAML or JSON file, instead of seeds" },
   story: { type: "string", value: "NAME", about: "run a scripted scenario of validator set changes instead of seeds, or all of them" },
   epochs: { type: "boolean", about: "use seeds in which validators join, leave and rotate keys during the faults" },
+  finality: { type: "string", value: "standard|fast", about: "fast switches fast finality on in every seed or scenario (standard)" },
   ...MODULE_OPTIONS,
   bls: { type: "boolean", about: "use real signatures, encryption and codecs instead of fast test doubles" },
   shrink: { type: "boolean", about: "reduce a failure to a minimal scenario file" },
@@ -72,6 +75,9 @@ export function parseSimulateOptions(args: readonly string[]): ParsedSimulateOpt
     throw usage("--epochs chooses a family of seeds, so it does not go with --scenario or --story");
   if (values.story !== undefined && (values.application ?? values.module) !== undefined)
     throw usage("--application and --module go with seeds or --scenario, not with --story");
+  const { finality = "standard" } = values;
+  if (finality !== "standard" && finality !== "fast") throw usage(`--finality takes standard or fast, not "${finality}"`);
+  if (values.story !== undefined && finality === "fast") throw usage("--finality goes with seeds or --scenario, not with --story");
   const [first, last] = seedsOf(values.seed, values.seeds);
   return {
     type: "run",
@@ -82,6 +88,7 @@ export function parseSimulateOptions(args: readonly string[]): ParsedSimulateOpt
       scenario: values.scenario,
       story: values.story,
       epochs: values.epochs === true,
+      finality,
       signatures: values.bls === true ? "bls" : "fast",
       shrink: values.shrink === true,
       lastsMs: values.minutes === undefined ? undefined : durationOf(values.minutes, SWEEP_LENGTH),

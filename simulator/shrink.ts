@@ -8,6 +8,7 @@ import type { SimulatedModule } from "./module_sim.ts";
 import { realise } from "./realise.ts";
 import { type RunResult, runScenario } from "./run.ts";
 import { clusterMistakes, clustersOf, mapClusters } from "./scenario/clusters.ts";
+import { withStandardFinality } from "./scenario/finality.ts";
 import type { ClusterPlan, Fault, Scenario } from "./scenario/manifest.ts";
 import { withoutValidator } from "./shrink_validators.ts";
 
@@ -149,6 +150,7 @@ const beginsBefore = ({ when }: Fault, atMs: number): boolean => when.on !== "ti
 /** Simplifications that usually preserve a failure. */
 const simplifications: readonly ((scenario: Scenario) => Scenario)[] = [
   (scenario) => ({ ...scenario, workload: { ...scenario.workload, clients: 0, perSecond: 0 } }),
+  withStandardFinality,
   (scenario) => ({ ...scenario, ties: "fifo" }),
   (scenario) => ({ ...scenario, topology: { type: "uniform", delayMs: [2, 2] } }),
   (scenario) => ({ ...scenario, weights: scenario.weights.map(() => 1) }),

@@ -29,6 +29,7 @@ export interface ScenarioOptions {
   readonly topology?: Topology;
   readonly protocol?: Partial<Protocol>;
   readonly application?: Scenario["application"];
+  readonly finality?: "standard" | "fast";
   /** Left out: no sealed transactions. */
   readonly sealing?: Partial<Omit<SealingPlan, "mix">> & { readonly mix?: Readonly<Partial<SealingPlan["mix"]>> };
   /** Omit for a chain without builders. Omitted fields default as in a file. */

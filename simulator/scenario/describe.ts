@@ -48,6 +48,7 @@ export function describeScenario(scenario: Scenario): string {
     ...(protocol.sharedChecks === undefined ? [] : [["sharedChecks", protocol.sharedChecks] as const]),
     ...(protocol.samplesPerSecond === undefined ? [] : [["samplesPerSecond", protocol.samplesPerSecond] as const]),
     ["application", scenario.application],
+    ...(scenario.finality === undefined ? [] : [["finality", scenario.finality] as const]),
     ...(scenario.sealing === undefined ? [] : [["sealing", sealingText(scenario.sealing)] as const]),
     ...(scenario.builders === undefined ? [] : [["builders", `[${scenario.builders.map(builderText).join(";")}]`] as const]),
     ...(scenario.markets === undefined ? [] : [["markets", marketsText(scenario.markets)] as const]),

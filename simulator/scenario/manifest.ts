@@ -41,6 +41,8 @@ export interface Scenario {
   readonly topology: Topology;
   readonly protocol: Protocol;
   readonly application: "ledger" | "null";
+  /** Fast finality (FF15). If omitted, every block needs commit votes. */
+  readonly finality?: "fast";
   /** The encrypted mempool, with a key that the validators generate. Optional. Requires the ledger and equal weights. */
   readonly sealing?: SealingPlan;
   /** Builder nodes, numbered after the validators. Optional. Requires the ledger. */

@@ -91,11 +91,12 @@ const weightsOf = ({ weights, validators }: CheckedCluster): readonly number[] =
   weights ?? Array.from({ length: validators ?? DEFAULT_VALIDATORS }, () => 1);
 
 function clusterOf(cluster: CheckedCluster, { faultsMs }: Phases): ClusterPlan {
-  const { validators: _, weights: __, protocol, faults, byzantine, ...rest } = cluster;
+  const { validators: _, weights: __, protocol, faults, byzantine, finality, ...rest } = cluster;
   const weights = weightsOf(cluster);
   const byEntry = faults.map((entry) => faultsOf(entry, { validators: weights.length, faultsMs }));
   return {
     ...rest,
+    ...(finality === "fast" && { finality }),
     // The second directions of `bothWays` come last, so that each fault keeps the index that it has in the file.
     faults: [...byEntry.flatMap((each) => each.slice(0, 1)), ...byEntry.flatMap((each) => each.slice(1))],
     byzantine: byzantine.flatMap(rolesOf),
@@ -303,6 +304,7 @@ function clusterShape(readText: TextReader) {
       .enum(["ledger", "null"], { error: 'must be ledger or "null", the latter in quotes' })
       .default("ledger")
       .describe('"null" only orders opaque bytes.'),
+    finality: oneOf(["standard", "fast"]).optional().describe("fast: blocks can be final after one round of votes. Default: standard."),
     sealing: sealingSchema.exactOptional().describe("Enables the encrypted mempool. {} gives the defaults."),
     builders: listOf(builderSchema, { what: "builders", min: 1, max: BUILDERS_MAX })
       .exactOptional()
