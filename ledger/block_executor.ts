@@ -80,6 +80,7 @@ export class BlockExecutor {
     dispatch.queries.hidesSpending = (transaction) => hidesSpending(transaction, terms);
     dispatch.queries.dueTransactions = (holder) => dueTransactionsOf(runtime, state.options.chainId as ChainId, holder);
     dispatch.queries.missingModules = () => this.upgrades.missing;
+    dispatch.queries.fastFromHeight = () => state.tree.fastFromHeight;
     dispatch.queries.dryRun = (simulation) => runtime.proofs.unverified(() => this.#groups.simulate(simulation));
     dispatch.queries.isAwaitingProofs = (block) => runtime.hasProofs && runtime.proofs.isOffThread && this.#isAwaitingProofs(block);
   }

@@ -22,6 +22,7 @@ import { asciiBytes, concatBytes, fromHex, toHex } from "../types/bytes.ts";
 import { hashesOf } from "../types/collections/hash_column.ts";
 import { type ChainId, Height, type StateRoot } from "../types/ids.ts";
 import { TRANSACTION_BYTES_MAX } from "../types/limits.ts";
+import type { FinalityMode } from "../types/modules/fast_finality.ts";
 import { bytesOfChunk } from "../types/sync/chunk.ts";
 import { NO_SENDER, type PlainReader } from "../types/transactions/plain.ts";
 import { type Outcome, ReceiptColumn } from "../types/transactions/receipt_column.ts";
@@ -31,8 +32,9 @@ const EXPIRY_NEVER = Height.of(Number.MAX_SAFE_INTEGER);
 const SUCCESS: Outcome = { code: 0, operationCodes: [0] };
 const SNAPSHOT_BYTES = 40;
 
-export function createNullApplication(options: { readonly chainId: ChainId }): Application {
-  const { chainId } = options;
+export function createNullApplication(options: { readonly chainId: ChainId; readonly finality?: FinalityMode }): Application {
+  const { chainId, finality } = options;
+  const queries = finality === "fast" ? { fastFromHeight: () => Height.ZERO } : EMPTY_QUERIES;
   let height = Height.ZERO;
   let root: Uint8Array = sha256(concatBytes([ROOT_TAG, fromHex(chainId)]));
 
@@ -84,7 +86,7 @@ export function createNullApplication(options: { readonly chainId: ChainId }): A
     takesSealed: false,
     takesBids: false,
     takesCandidates: false,
-    query: createQuery(() => EMPTY_QUERIES),
+    query: createQuery(() => queries),
     parse,
     check: () => OK,
     plain: PLAIN,

@@ -9,6 +9,7 @@ import { blobs } from "./blobs/api.ts";
 import { bridges } from "./bridges/api.ts";
 import { builders } from "./builders/api.ts";
 import { channels } from "./channels/api.ts";
+import { fastFinality } from "./fast_finality/api.ts";
 import { fees } from "./fees/api.ts";
 import { guards } from "./guards/api.ts";
 import { hidden } from "./hidden/api.ts";
@@ -212,4 +213,5 @@ export const MODULES: readonly ModuleEntry[] = [
     node: () => import("./hidden/node/index.ts"),
     sim: () => import("./hidden/sim/index.ts"),
   },
+  { api: fastFinality, state: () => import("./fast_finality/state/index.ts") },
 ];

@@ -298,6 +298,8 @@ export interface Queries {
   dueTransactions(holder: KeyHolder): readonly DueTransaction[];
   /** MK45: true while `execute` would block on the verification of a proof. Ask again after the input `proofsVerified`. */
   isAwaitingProofs(block: NextBlock): boolean;
+  /** FF15: the height from which fast finality is on; 0 is genesis. Undefined: it is off, or that height is not executed yet. */
+  fastFromHeight(): Height | undefined;
 }
 
 export const NO_FEES: TransactionFees = { fee: 0n, offered: 0n };
@@ -315,6 +317,7 @@ export const EMPTY_QUERIES: Queries = {
   missingModules: () => undefined,
   dueTransactions: () => [],
   isAwaitingProofs: () => false,
+  fastFromHeight: () => undefined,
 };
 
 /** Asks one of the queries `Q` by its name. An application may answer more than `Queries`, for those who know its type. */

@@ -2,6 +2,8 @@
  *  It holds data only. `ModuleRuntime` runs the handlers on it. */
 
 import { sha256 } from "../../crypto/hashes.ts";
+import { isFastFinality } from "../../crypto/planned_finality.ts";
+import { Height } from "../../types/ids.ts";
 import type { ModuleApi } from "../../types/modules/declaration.ts";
 import { Archive, type ArchiveOptions } from "../tables/archive.ts";
 import { HistoryList } from "../tables/merkle_list.ts";
@@ -62,6 +64,12 @@ export class ModuleTree implements Undoable {
   /** In the order of snapshots. */
   get tables(): readonly ListedTable[] {
     return this.modules.flatMap(tablesOf);
+  }
+
+  /** FF15: undefined while fast finality is off. */
+  get fastFromHeight(): Height | undefined {
+    const stored = this.modules.find(({ planned }) => isFastFinality(planned));
+    return stored && Height.of(stored.fromHeight);
   }
 
   moduleOf(id: number): StoredModule | undefined {

@@ -1,5 +1,6 @@
 /** UP6, UP9, UP11: applies a plan whole or not at all, and builds the handlers of the active modules. */
 
+import { isFastFinality } from "../../crypto/planned_finality.ts";
 import { assert } from "../../types/assert.ts";
 import type { PlannedModule, UpgradePlan } from "../../types/modules/upgrade_plan.ts";
 import { findGenesisError, genesisAdviceOf, openFeeAssetAccounts } from "../genesis_state.ts";
@@ -36,7 +37,9 @@ export function applyPlan(plan: UpgradePlan, parts: ActivationParts): boolean {
   const { state, runtime, dispatch } = parts;
   const { tree, undo } = state;
   const error = plan.modules.map((planned) => findPlacementError(planned, state)).find((each) => each !== undefined);
-  const created = plan.modules.map((planned) => tree.create(knownOf(planned, state).api, { planned, fromHeight: plan.height }));
+  // FF15: a repeated entry keeps its height.
+  const heightOf = (planned: PlannedModule): number => (isFastFinality(planned) ? tree.fastFromHeight : undefined) ?? plan.height;
+  const created = plan.modules.map((planned) => tree.create(knownOf(planned, state).api, { planned, fromHeight: heightOf(planned) }));
   const modules = replaced(tree.modules, created);
   // UP11: declared modules of the same plan may need the service of a later version, so that starts first.
   const early = error === undefined ? created.filter(({ api }) => api.legacy !== undefined && api.version > 1) : [];

@@ -3,6 +3,7 @@
 import { randomBytes } from "node:crypto";
 import { verifyEd25519 } from "../../crypto/ed25519_sodium.ts";
 import { chainIdOf, useHashPairs } from "../../crypto/hashes.ts";
+import { finalityOf } from "../../crypto/planned_finality.ts";
 import type { FinalizedBlock } from "../../engine/replica/interface.ts";
 import { findGenesisError, genesisAdviceOf } from "../../ledger/genesis_state.ts";
 import { createLedger, type Ledger, type LedgerOptions } from "../../ledger/ledger.ts";
@@ -83,7 +84,7 @@ export async function createApplication(chain: ApplicationChain, log: Pick<Logge
     case "null":
       requireStartable(withMembers(genesis, switches.members), modules);
       return {
-        application: createNullApplication({ chainId }),
+        application: createNullApplication({ chainId, finality: finalityOf(genesis) }),
         ledger: undefined,
         certified: () => undefined,
         isCertifiedStale: () => false,
@@ -103,7 +104,8 @@ export function requireStartable(genesis: Genesis, modules: readonly ModuleState
     throw new CommandFailure("usage", 'genesis: all money comes with the state of "origin"; leave "balances" empty');
   }
   if (genesis.application !== "ledger") {
-    if (genesis.plan !== undefined)
+    const isOnlyFinality = genesis.plan?.modules.length === 1 && finalityOf(genesis) === "fast";
+    if (genesis.plan !== undefined && !isOnlyFinality)
       throw new CommandFailure("usage", 'genesis: modules run in the application "ledger"; set "application" to it, or remove "plan"');
     if (genesis.parameters.builderBondMin === 0n) return;
     throw new CommandFailure(

@@ -3,6 +3,7 @@
 import { createBlstSuite } from "../../crypto/bls_blst.ts";
 import { ed25519PublicKeyOf, signEd25519, verifyEd25519 } from "../../crypto/ed25519_noble.ts";
 import { chainIdOf, genesisBlockHash, sha256, validatorSetContext } from "../../crypto/hashes.ts";
+import { finalityOf } from "../../crypto/planned_finality.ts";
 import { nobleGroup } from "../../crypto/sealing/noble_group.ts";
 import { createEpochMachine, epochParametersOf } from "../../engine/replica/epochs/epoch_machine.ts";
 import type { EpochOptions } from "../../engine/replica/epochs/epochs.ts";
@@ -186,7 +187,7 @@ export function createWorld(scenario: Scenario, options: WorldOptions): World {
       }),
     createApplication: (node, later) =>
       scenario.application === "null"
-        ? createNullApplication({ chainId })
+        ? createNullApplication({ chainId, finality: finalityOf(genesis) })
         : createLedger({
             genesis,
             chainId,

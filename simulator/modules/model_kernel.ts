@@ -3,6 +3,7 @@
 
 import { VectorCompositeType } from "@chainsafe/ssz";
 import { sha256 } from "../../crypto/hashes.ts";
+import { isFastFinality } from "../../crypto/planned_finality.ts";
 import type { PendingOperation, WorkBounds } from "../../ledger/modules/interface.ts";
 import { assert } from "../../types/assert.ts";
 import { asciiBytes, concatBytes } from "../../types/bytes.ts";
@@ -231,7 +232,9 @@ export class KernelModel {
       const parameters = planned.parameters.length === layout.bytes ? layout.decode(planned.parameters, 0) : undefined;
       if (parameters === undefined) return false;
       const previous = before.find(({ api }) => api.id === planned.id);
-      next.push(new ModelModule(this.#host, { state: this.determinism.stateOf(known), planned, parameters, height, previous }));
+      // FF15: a repeated entry changes nothing.
+      const same = isFastFinality(planned) ? previous : undefined;
+      next.push(same ?? new ModelModule(this.#host, { state: this.determinism.stateOf(known), planned, parameters, height, previous }));
     }
     for (const { api } of next) if (api.legacy === undefined) this.#options.ledger.run?.tally?.expect(api);
     const kept = before.filter(({ api }) => !modules.some(({ id }) => id === api.id));

@@ -1,0 +1,71 @@
+/** From which height the applications say that fast finality is on. */
+
+import t from "tap";
+import { chainIdOf } from "../../../crypto/hashes.ts";
+import { withFinality } from "../../../crypto/planned_finality.ts";
+import { plannedModuleOf } from "../../../crypto/table_proof.ts";
+import { implement } from "../../../ledger/modules/interface.ts";
+import { createApplication } from "../../../node/machine/application.ts";
+import { testGenesis } from "../../../test/ledger/ledger_world.ts";
+import { genesisPlanOf, ModuleWorld, PLANNED_NOTES } from "../../../test/ledger/modules/module_world.ts";
+import { STATES } from "../../../test/support/modules.ts";
+import { defineModule } from "../../../types/modules/declaration.ts";
+import { planOperations } from "../../../types/modules/upgrade_plan.ts";
+import { fastFinality } from "../api.ts";
+
+const ENTRY = plannedModuleOf(fastFinality);
+const heightOf = (application) => application.query("fastFromHeight");
+
+t.test("FF15: a plan's height is known once it is executed, and survives a snapshot and a repeated entry", async (t) => {
+  const world = new ModuleWorld();
+  world.send(planOperations(world.sign(world.plan([ENTRY], { height: 5 }))));
+  world.advanceTo(4);
+  t.equal(heightOf(world.ledger), undefined);
+  world.execute();
+  t.strictSame([world.ledger, world.twin()].map(heightOf), [5, 5]);
+  t.equal(world.upgrade(PLANNED_NOTES, ENTRY), true);
+  t.strictSame([world.ledger, world.twin()].map(heightOf), [5, 5]);
+});
+
+t.test("FF15: a dropped plan switches nothing on", async (t) => {
+  const world = new ModuleWorld();
+  const parameters = Uint8Array.of(1);
+  t.equal(world.upgrade({ ...PLANNED_NOTES, parameters }, ENTRY), false);
+  t.equal(world.upgrade({ ...ENTRY, parameters }), false);
+  t.equal(heightOf(world.ledger), undefined);
+});
+
+t.test("FF15: the height is 0 by genesis, also beside another module, and on a successor chain", async (t) => {
+  const fresh = new ModuleWorld({ genesis: withFinality({ plan: genesisPlanOf(PLANNED_NOTES) }, "fast") });
+  t.equal(fresh.upgrade(ENTRY), true);
+  t.strictSame([heightOf(fresh.ledger), fresh.module().fromHeight], [0, 0]);
+  const old = new ModuleWorld();
+  old.upgrade(ENTRY);
+  const snapshot = old.ledger.snapshot();
+  const origin = { chainId: old.chainId, height: snapshot.height, stateRoot: snapshot.root };
+  t.equal(heightOf(new ModuleWorld({ genesis: { balances: [], origin }, ledger: { readInheritance: () => snapshot } }).ledger), 0);
+});
+
+t.test("FF15, UP7: a node without the module stops before the height", async (t) => {
+  const world = new ModuleWorld({ ledger: { modules: STATES.filter(({ api }) => api !== fastFinality) } });
+  t.throws(() => world.upgrade(ENTRY), /at height 3 needs what this node lacks: module 24/);
+  t.equal(world.ledger.height, 2);
+});
+
+t.test("FF15: an application with the module's id switches nothing on", async (t) => {
+  const world = ModuleWorld.with(implement(defineModule({ id: fastFinality.id, name: "own", version: 1 }), () => ({})));
+  t.equal(heightOf(world.ledger), undefined);
+});
+
+t.test("FF15: the genesis of the null application may name this module, and no other", async (t) => {
+  const open = async (plan) => {
+    const base = testGenesis();
+    const genesis = { ...base, application: "null", parameters: { ...base.parameters, builderBondMin: 0n }, plan };
+    const chain = { genesis, chainId: chainIdOf(genesis), switches: {}, stateFile: "", modules: [] };
+    return (await createApplication(chain, { warn: () => undefined })).application;
+  };
+  t.equal(heightOf(await open(undefined)), undefined);
+  t.equal(heightOf(await open(genesisPlanOf(ENTRY))), 0);
+  for (const modules of [[PLANNED_NOTES, ENTRY], [{ ...ENTRY, version: 2 }], [{ ...ENTRY, parameters: Uint8Array.of(1) }]])
+    await t.rejects(open(genesisPlanOf(...modules)), /modules run in the application "ledger"/);
+});
