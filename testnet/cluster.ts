@@ -5,6 +5,7 @@ import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import process from "node:process";
 import { CommandFailure } from "../node/command/failure.ts";
+import type { FinalityChoice } from "../node/command/finality_option.ts";
 import { commandLineOf, PROJECT_ROOT, type RuntimeChoice, type RuntimeName, runtimeOf } from "../node/command/runtimes.ts";
 import { applicationArguments } from "../node/modules/application_option.ts";
 import { isQuorumOf } from "../simulator/checks/quorum.ts";
@@ -66,7 +67,7 @@ export interface Cluster {
 
 export type ChainTiming = Pick<ChainParameters, "deltaMsMin" | "deltaMsMax" | "heartbeatMs">;
 
-export interface ClusterOptions extends SignaturesChoice {
+export interface ClusterOptions extends SignaturesChoice, FinalityChoice {
   readonly directory: RunDirectory;
   readonly validators: number;
   readonly builders: number;
@@ -187,6 +188,7 @@ export function createCluster(options: ClusterOptions): Cluster {
       builders: builderCount,
       takesBids,
       signatures: options.signatures,
+      finality: options.finality,
       application,
       accounts,
       receipts: options.receipts,

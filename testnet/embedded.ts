@@ -51,6 +51,8 @@ export interface EmbeddedOptions {
   readonly receipts?: boolean | undefined;
   /** "shared": just over a third of the validators check each signature. Defaults to "all". */
   readonly signatures?: "all" | "shared" | undefined;
+  /** "fast": most blocks are final after two message delays instead of three. Defaults to "standard". */
+  readonly finality?: "standard" | "fast" | undefined;
   /** Receives progress messages during the start. */
   readonly onProgress?: ((text: string) => void) | undefined;
 }

@@ -3,8 +3,10 @@
 
 import { join } from "node:path";
 import * as z from "zod";
+import { finalityOf } from "../crypto/planned_finality.ts";
 import { missingModulesOf } from "../ledger/upgrades/known_modules.ts";
 import { CommandFailure } from "../node/command/failure.ts";
+import type { FinalityChoice } from "../node/command/finality_option.ts";
 import type { Output } from "../node/command/output.ts";
 import { readGenesis } from "../node/config/genesis_file.ts";
 import { readJsonFile } from "../node/config/json_file.ts";
@@ -48,7 +50,7 @@ const REQUEST_DEADLINE_MS = 5_000;
 export async function openNetworkFiles(
   directory: string,
   kept: KeptNetwork,
-  { takesBids, signatures }: SignaturesChoice & { readonly takesBids: boolean },
+  { takesBids, signatures, finality }: SignaturesChoice & FinalityChoice & { readonly takesBids: boolean },
 ): Promise<NetworkFiles> {
   const accountsPath = join(directory, "accounts.json");
   const indices = (count: number): readonly number[] => Array.from({ length: count }, (_, index) => index);
@@ -61,6 +63,10 @@ export async function openNetworkFiles(
       }),
     ),
   ]);
+  if (finality !== undefined && finality !== finalityOf(genesis)) {
+    const what = `--finality ${finality} contradicts the genesis of the network that ${directory} keeps`;
+    throw new CommandFailure("usage", `${what}; leave that out to go on with it, or name a new directory`);
+  }
   const validators = indices(kept.validators).map((index) => validatorFilesOf(directory, index));
   const namedPorts = await namedPortsOf({ genesis, validators });
   const files = { directory, genesis, accounts, issuer, accountsPath, validators, builders, takesBids, signatures, namedPorts };

@@ -10,8 +10,10 @@ import * as z from "zod";
 import { ed25519PublicKeyOf } from "../crypto/ed25519_sodium.ts";
 import { KEY_FILE_COST_MIN, type ValidatorKeys } from "../crypto/key_file.ts";
 import { withLatestMarkets } from "../crypto/planned_markets.ts";
+import type { FinalityChoice } from "../node/command/finality_option.ts";
 import { type ConfigFile, HISTORY_GB_DEFAULT } from "../node/config/config.ts";
 import { writeGenesis } from "../node/config/genesis_file.ts";
+import { withChosenFinality } from "../node/config/genesis_finality.ts";
 import { readJsonFile } from "../node/config/json_file.ts";
 import { writeKeyFile } from "../node/config/key_store.ts";
 import { sealingPublicKeyOf } from "../node/machine/sealing_setup.ts";
@@ -67,7 +69,7 @@ export interface NetworkFiles extends SignaturesChoice {
 export type Route = (pair: { readonly from: number; readonly to: number }, port: number) => Promise<number>;
 
 /** A chain that the caller defines, with its own accounts. The testnet's accounts own nothing on it. */
-export interface GivenChain {
+export interface GivenChain extends FinalityChoice {
   readonly parameters: ChainParameters;
   readonly markets?: MarketParameters | undefined;
   readonly listings?: Genesis["listings"];
@@ -101,7 +103,7 @@ export interface GivenBuilder {
   readonly bidsUnheld: boolean;
 }
 
-export interface NetworkPlan extends SignaturesChoice {
+export interface NetworkPlan extends SignaturesChoice, FinalityChoice {
   readonly directory: string;
   readonly validators: number;
   readonly builders: number;
@@ -347,7 +349,8 @@ function genesisOf(
     ...(members === undefined || members.fromHeight !== undefined ? {} : { members: members.parameters }),
   };
   // UP11: without a plan, the SDK of release 0.2.0 can read the genesis. Such a testnet opens no market of its own.
-  return plan.chain === undefined && firstPlan !== undefined ? withLatestMarkets(genesis) : genesis;
+  const isLatest = plan.chain === undefined && firstPlan !== undefined;
+  return withChosenFinality(isLatest ? withLatestMarkets(genesis) : genesis, plan.chain ?? plan);
 }
 
 export function accountsJson(issuer: FundedAccount, accounts: readonly FundedAccount[]): string {

@@ -170,6 +170,7 @@ async function perform(context: RunContext, parts: Parts): Promise<void> {
     builders: options.builders,
     takesBids: !options.noBids,
     signatures: options.signatures,
+    finality: options.finality,
     runtime: options.runtime,
     application: options.application,
     applicationFile: options.applicationFile,

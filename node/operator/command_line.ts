@@ -6,6 +6,7 @@ import process from "node:process";
 import { chainIdOf } from "../../crypto/hashes.ts";
 import { KEY_FILE_COST_DEFAULT, KEY_FILE_COST_MAX, KEY_FILE_COST_MIN, KEY_FILE_FORMAT } from "../../crypto/key_file.ts";
 import { CommandFailure, EXIT_CODES, reportFailure } from "../command/failure.ts";
+import { FINALITY_OPTION, finalityChoiceOf } from "../command/finality_option.ts";
 import { asksForHelp, helpOf, integerOf, JSON_OPTION, readOptions, readOptionsAndWords, required } from "../command/options.ts";
 import { printResult } from "../command/result.ts";
 import { readConfig } from "../config/config.ts";
@@ -73,6 +74,7 @@ export const GENESIS_OPTIONS = {
       'a JSON file with the assets, balances and parameters of the chain. "parameters": { "sealingSuite": 1 } turns on the encrypted mempool, which needs validators of equal weight',
   },
   application: { ...APPLICATION_OPTION, about: "the code of your own application, which the chain runs from its first block" },
+  ...FINALITY_OPTION,
   "from-store": {
     type: "string",
     value: "FILE",
@@ -196,6 +198,7 @@ async function makeGenesis(arguments_: readonly string[], builtIn: Modules): Pro
   const { values, words } = readOptionsAndWords(arguments_, GENESIS_OPTIONS);
   const path = required(values.out, "--out FILE");
   const name = required(values.name, "--name NAME");
+  const { finality } = finalityChoiceOf(values);
   if (words.length === 0) throw new CommandFailure("usage", "genesis needs the public JSON file of at least one validator");
   const warn = (message: string): void => void process.stderr.write(`${message}\n`);
   const { template: templateFile, "from-store": configFile, application: applicationFile } = values;
@@ -205,8 +208,8 @@ async function makeGenesis(arguments_: readonly string[], builtIn: Modules): Pro
   for (const file of words) validators.push(await readValidator(file, warn));
   const modules = await withApplication(builtIn, applicationFile);
   const successor = configFile === undefined ? undefined : await readSuccessor({ configFile, templateFile, path, modules });
-  const genesis = await createGenesis({ name, template, validators, modules, applicationFile, successor });
-  if (successor === undefined && genesis.markets !== undefined && genesis.plan === undefined) warn(MARKETS_VERSION_1);
+  const genesis = await createGenesis({ name, template, validators, modules, applicationFile, successor, finality });
+  if (successor === undefined && genesis.markets !== undefined && (template.plan ?? applicationFile) === undefined) warn(MARKETS_VERSION_1);
   if (successor !== undefined) await writeStateFile(stateFileOf(path), successor.state);
   await writeGenesis(path, genesis);
   const inherited = successor && { origin: successor.genesis.origin, state: stateFileOf(path) };

@@ -7,7 +7,9 @@ import { toHex } from "../../types/bytes.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import { Epoch, TimestampMs } from "../../types/ids.ts";
 import { usageFailure } from "../command/failure.ts";
+import type { FinalityChoice } from "../command/finality_option.ts";
 import { type ValidatorJson, validatorFromJson } from "../config/genesis_file.ts";
+import { withChosenFinality } from "../config/genesis_finality.ts";
 import type { genesisTemplateSchema } from "../config/genesis_template.ts";
 import { requirePossession } from "../config/identity.ts";
 import { requireStartable } from "../machine/application.ts";
@@ -20,7 +22,7 @@ import type { Successor } from "./successor.ts";
 
 export type GenesisTemplate = z.output<typeof genesisTemplateSchema>;
 
-export interface NewGenesis {
+export interface NewGenesis extends FinalityChoice {
   readonly name: string;
   readonly template: GenesisTemplate;
   readonly validators: readonly ValidatorJson[];
@@ -44,13 +46,16 @@ export async function publicPartOf(keys: ValidatorKeys, weight: number): Promise
 }
 
 /** Throws CommandFailure "usage" if a node could not start from the genesis. */
-export async function createGenesis({ name, template, validators, modules, applicationFile, successor }: NewGenesis): Promise<Genesis> {
+export async function createGenesis(options: NewGenesis): Promise<Genesis> {
+  const { name, template, validators, modules, applicationFile, successor } = options;
+  if (options.finality === "standard" && successor?.hasFastFinality === true)
+    throw usageFailure("--finality standard: the old chain has fast finality, which its state passes on; leave the option out");
   if (applicationFile !== undefined && template.application === "null")
     throw usageFailure('--application runs in the ledger; remove "application": "null" from the template');
   // A successor chain inherits the old chain's modules, and needs the file only to read that chain's store.
   const isNew = applicationFile !== undefined && successor === undefined;
   const plan = isNew ? { plan: genesisPlanOf(await loadApplication(applicationFile), template.plan) } : {};
-  const genesis = {
+  const assembled = {
     ...template,
     timeMs: TimestampMs.of(template.timeMs ?? Date.now()),
     epoch: Epoch.ZERO,
@@ -59,6 +64,7 @@ export async function createGenesis({ name, template, validators, modules, appli
     name,
     validators: validators.map(validatorFromJson),
   };
+  const genesis = withChosenFinality(assembled, options);
   requirePossession(genesis.validators, (await loadBlsSuite()).suite);
   requireStartable(genesis, await loadStates(modules));
   if (takesSealed(genesis)) requireSealable(genesis, await loadSealingSuite());

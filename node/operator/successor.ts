@@ -31,6 +31,7 @@ import { createLogger } from "./logger.ts";
 export interface Successor {
   readonly genesis: Omit<Genesis, "name" | "validators">;
   readonly state: Inheritance;
+  readonly hasFastFinality: boolean;
 }
 
 /** `config` belongs to a stopped node of the old chain. Throws CommandFailure. */
@@ -63,7 +64,7 @@ export async function successorOf(config: NodeConfig, modules: readonly NodeModu
       // UP8: the state carries its modules, which may be later versions than the old genesis names.
       plan: undefined,
     };
-    return { genesis, state };
+    return { genesis, state, hasFastFinality: application.query("fastFromHeight") !== undefined };
   } finally {
     await proofVerifiers.stop();
     await store.close();

@@ -1,6 +1,7 @@
 /** `sealstone network init`: its options and help. `network_init.ts` does the work, and loads only when the command runs. */
 
 import { type Command, Option } from "commander";
+import { FINALITY_OPTION } from "../../node/command/finality_option.ts";
 import { HELP_GROUPS } from "../../node/command/help_groups.ts";
 import { withOptions } from "../../node/command/options.ts";
 import { ENGINE_NAMES, TARGET_OPTIONS } from "../../testnet/export/options.ts";
@@ -17,7 +18,7 @@ export function addNetwork(program: Command): void {
       "Write the keys, genesis and configurations of a new network, one folder for each host. Without --hosts, four validators run on this machine. No file is ever overwritten.",
     )
     .argument("<directory>", "a new or empty directory");
-  withOptions(init, TARGET_OPTIONS)
+  withOptions(init, { ...TARGET_OPTIONS, ...FINALITY_OPTION })
     .option("--name <NAME>", "the name of the chain (default: sealstone)")
     .option("--template <FILE>", "a genesis template, as for `sealstone genesis` (default: the asset USD, markets and one funded account)")
     .option("--application <FILE>", "the code of your own application, which the chain runs from its first block")

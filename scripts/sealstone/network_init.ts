@@ -6,6 +6,7 @@ import { chainIdOf } from "../../crypto/hashes.ts";
 import { MODULES } from "../../modules/index.ts";
 import { warn } from "../../node/cli/outcome.ts";
 import { usageFailure } from "../../node/command/failure.ts";
+import { finalityChoiceOf } from "../../node/command/finality_option.ts";
 import type { OptionValues } from "../../node/command/options.ts";
 import { type JsonChoice, printResult } from "../../node/command/result.ts";
 import { chainName, type ValidatorJson } from "../../node/config/genesis_file.ts";
@@ -33,6 +34,7 @@ export interface InitOptions extends JsonChoice, Omit<OptionValues<typeof TARGET
   readonly name?: string;
   readonly template?: string;
   readonly application?: string;
+  readonly finality?: string;
   readonly deploy?: EngineName;
 }
 
@@ -49,6 +51,7 @@ export async function runNetworkInit(directory: string, options: InitOptions): P
 export async function initNetwork(directory: string, options: InitOptions): Promise<NetworkSummary> {
   const target = readTarget(directory, options);
   const { name = "sealstone", application: applicationFile } = options;
+  const { finality } = finalityChoiceOf(options);
   const [nameError] = chainName.safeParse(name).error?.issues ?? [];
   if (nameError !== undefined) throw usageFailure(`--name ${nameError.message}`);
   const [issuer, funded] = [newAccount("issuer.seed"), newAccount("account.seed")];
@@ -58,7 +61,14 @@ export async function initNetwork(directory: string, options: InitOptions): Prom
   const modules = await withApplication(MODULES, applicationFile);
   const written = await writeDeployment(target, {
     genesisOf: (validators) =>
-      createGenesis({ name, template: isFunded ? withOwnerFunds(template, validators) : template, validators, modules, applicationFile }),
+      createGenesis({
+        name,
+        template: isFunded ? withOwnerFunds(template, validators) : template,
+        validators,
+        modules,
+        applicationFile,
+        finality,
+      }),
     accountFiles: [...(isIssuing ? [issuer] : []), ...(isFunded ? [funded] : [])].map(({ seedFile, seed }) => ({
       path: seedFile,
       text: `${seed}\n`,

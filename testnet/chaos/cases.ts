@@ -9,6 +9,7 @@ import { OWN_RUNTIME } from "../../node/command/runtimes.ts";
 import type { SimulatedModule } from "../../simulator/module_sim.ts";
 import { withChosen } from "../../simulator/modules/choice.ts";
 import { moduleArguments, quoted } from "../../simulator/modules/choice_options.ts";
+import { withFastFinality } from "../../simulator/scenario/finality.ts";
 import { findScenario, purposeIn } from "../../simulator/scenario/library.ts";
 import type { Scenario } from "../../simulator/scenario/manifest.ts";
 import type { ChaosRunOptions } from "./options.ts";
@@ -74,7 +75,7 @@ function scriptedCase(name: string, options: ChaosRunOptions): ProcessScenarioCa
 }
 
 function readCase(name: string, options: ChaosRunOptions): ScenarioCase {
-  const read = withChosen(readScenario(name, options.modules), options);
+  const read = withOptions(readScenario(name, options.modules), options);
   const scenario = options.seed === undefined ? read : { ...read, seed: options.seed };
   const replayCommand = commandOf([`--scenario ${quoted(name)}`], options.seed, options);
   return {
@@ -93,7 +94,7 @@ function soakCase(options: ChaosRunOptions, { lastsMs, validators }: NonNullable
   const mismatch = clusterMismatch(scenarios);
   if (mismatch !== undefined) throw new CommandFailure("usage", mismatch);
   if (options.driver === "process") requirePlans(options.scenarios.map((name) => readCase(name, options)));
-  const scenario = withChosen(soakScenario({ lastsMs, seed, validators, scenarios }), options);
+  const scenario = withOptions(soakScenario({ lastsMs, seed, validators, scenarios }), options);
   const words = [`--soak --minutes ${formatDuration(lastsMs)}`, ...options.scenarios.map((name) => `--scenario ${quoted(name)}`)];
   if (scenarios.length === 0) words.push(`--validators ${validators}`);
   return {
@@ -104,6 +105,11 @@ function soakCase(options: ChaosRunOptions, { lastsMs, validators }: NonNullable
     plan: planProcesses(scenario, options.modules),
     replayCommand: commandOf(words, seed, options),
   };
+}
+
+function withOptions(scenario: Scenario, options: ChaosRunOptions): Scenario {
+  const chosen = withChosen(scenario, options);
+  return options.finality === "fast" ? withFastFinality(chosen) : chosen;
 }
 
 function requirePlans(cases: readonly ScenarioCase[]): void {
@@ -118,5 +124,6 @@ function requirePlans(cases: readonly ScenarioCase[]): void {
 function commandOf(words: readonly string[], seed: number | undefined, options: ChaosRunOptions): string {
   const { driver, runtime } = options;
   const own = driver === "simulated" ? ["--driver simulated"] : runtime === OWN_RUNTIME ? [] : [`--runtime ${runtime}`];
+  if (options.finality === "fast") own.push("--finality fast");
   return ["npm run chaos --", ...words, ...moduleArguments(options), ...own, ...(seed === undefined ? [] : [`--seed ${seed}`])].join(" ");
 }

@@ -17,5 +17,13 @@ export function chainOf(scenario: Scenario, modules: readonly GenesisHooks[]): G
   });
   const members = scenario.members && { ...scenario.members, seeds: validatorKeysOf(scenario) };
   const declared = scenario.modules && { plan: owned.plan, seeds: validatorKeysOf(scenario) };
-  return { weights: firstWeightsOf(scenario), parameters: chainParametersOf(scenario), ...owned, ...declared, builders, members };
+  return {
+    weights: firstWeightsOf(scenario),
+    parameters: chainParametersOf(scenario),
+    ...owned,
+    ...declared,
+    builders,
+    members,
+    finality: scenario.finality,
+  };
 }

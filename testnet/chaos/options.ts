@@ -2,6 +2,7 @@
 
 import { durationOf } from "../../node/command/duration.ts";
 import { CommandFailure } from "../../node/command/failure.ts";
+import { FINALITY_OPTION, type FinalityChoice, finalityChoiceOf } from "../../node/command/finality_option.ts";
 import { choiceOf, helpOf, integerOf, type OptionValues, readOptions } from "../../node/command/options.ts";
 import type { RuntimeChoice } from "../../node/command/runtimes.ts";
 import type { LoadedChoice } from "../../simulator/modules/choice.ts";
@@ -11,7 +12,7 @@ import type { TestnetModule } from "../module_testnet.ts";
 export const DRIVERS = ["process", "simulated"] as const;
 export type DriverName = (typeof DRIVERS)[number];
 
-export interface ChaosOptions extends ModuleOptions {
+export interface ChaosOptions extends ModuleOptions, FinalityChoice {
   /** Names or files. */
   readonly scenarios: readonly string[];
   /** Undefined if each scenario runs once, on its own cluster. */
@@ -68,6 +69,7 @@ export const CHAOS_OPTIONS = {
     about: "run real validators on this machine, or simulated ones in simulated time (process)",
   },
   ...MODULE_OPTIONS,
+  finality: { ...FINALITY_OPTION.finality, about: "fast switches fast finality on in every scenario (standard: as the scenario says)" },
   from: { type: "string", value: "DIR", about: "for release_upgrade: a checkout of the older release, with its packages installed" },
   seed: { type: "string", value: "N", about: "override the scenario's seed" },
   runtime: { type: "string", value: "node|deno|mixed", about: "the runtime of real validators (that of this command)" },
@@ -115,8 +117,10 @@ export function parseChaosOptions(args: readonly string[], ownRuntime: "node" | 
   const runtime = choiceOf(values.runtime, { name: "--runtime", allowed: ["node", "deno", "mixed"], fallback: ownRuntime });
   if (values.from !== undefined && (values.application ?? values.module) !== undefined)
     throw usage("--application and --module do not go with --from: the older release cannot run them");
-  const files = { ...moduleOptionsOf(values), junitFile: values.junit, reportFile: values.report };
-  return { type: "run", options: { scenarios, soak, driver, checkout: values.from, seed: seedOf(values.seed), runtime, ...files, json } };
+  if (values.from !== undefined && values.finality === "fast")
+    throw usage("--finality fast does not go with --from: the older release lacks it");
+  const chosen = { ...moduleOptionsOf(values), ...finalityChoiceOf(values), junitFile: values.junit, reportFile: values.report };
+  return { type: "run", options: { scenarios, soak, driver, checkout: values.from, seed: seedOf(values.seed), runtime, ...chosen, json } };
 }
 
 function soakOf({ soak, minutes, validators, scenario }: Values): ChaosOptions["soak"] {

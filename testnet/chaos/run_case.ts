@@ -161,18 +161,19 @@ function checkedIn(each: Case): readonly string[] {
 async function runReal(
   each: Case,
   run: Omit<ProcessRunOptions, "plan"> & LoadedChoice,
-  { loadTestnetModules }: ChaosRunOptions,
+  { loadTestnetModules, finality }: ChaosRunOptions,
 ): Promise<readonly Finding[]> {
   if (each.type === "story") {
     const { scripted, checkout } = each;
     const { validators } = scripted;
     const { chaos, tell } = scripted.prepare(checkout);
+    const common = { onLook: undefined, ...run, validators, chaos, tell, finality };
     if (scripted.traffic !== undefined) {
       const modules = (await loadTestnetModules?.()) ?? [];
       const modulePlans = planModules(modules, scripted.traffic, { application: "ledger", kept: undefined });
       const mixes = scripted.mixesRuntimes === true && findRuntime("node") !== undefined && findRuntime("deno") !== undefined;
       const traffic = { modules, modulePlans, receipts: true, load: scripted.load ?? LOAD };
-      return runMixedReleases({ onLook: undefined, ...run, runtime: mixes ? "mixed" : run.runtime, validators, chaos, tell, traffic });
+      return runMixedReleases({ ...common, runtime: mixes ? "mixed" : run.runtime, traffic });
     }
     const loaded = run.modules.find(({ name }) => name === scripted.loadedModule);
     const needed = run.modules.filter(({ name }) => loaded?.state?.api.needs.some((api) => api.name === name));
@@ -180,8 +181,8 @@ async function runReal(
     const active = modules?.flatMap(({ name, state, parameters = {} }) =>
       state === undefined ? [] : { name, api: state.api, parameters },
     );
-    if ((checkout ?? active) !== undefined) return runMixedReleases({ onLook: undefined, ...run, validators, chaos, tell, active });
-    return (await runProcesses({ ...run, plan: planProcessScenario(scripted, run, chaos), tell })).findings;
+    if ((checkout ?? active) !== undefined) return runMixedReleases({ ...common, active });
+    return (await runProcesses({ ...run, plan: planProcessScenario(scripted, common, chaos), tell })).findings;
   }
   assert(each.plan.ok, "what has no plan was refused before");
   return (await runProcesses({ ...run, plan: each.plan.plan })).findings;

@@ -3,6 +3,7 @@
 
 import { setTimeout as pause } from "node:timers/promises";
 import { CommandFailure } from "../../node/command/failure.ts";
+import type { FinalityChoice } from "../../node/command/finality_option.ts";
 import { type RuntimeChoice, runtimeOf } from "../../node/command/runtimes.ts";
 import { assert } from "../../types/assert.ts";
 import {
@@ -40,7 +41,7 @@ import { performProcessAct } from "./process_acts.ts";
 import type { LiveStatus, ValidatorState } from "./status.ts";
 import { storeOf } from "./store_faults.ts";
 
-export interface LiveOptions extends LiveModulesOptions, SignaturesChoice {
+export interface LiveOptions extends LiveModulesOptions, SignaturesChoice, FinalityChoice {
   readonly name: string;
   readonly directory: string;
   readonly application: ApplicationName;
@@ -329,6 +330,16 @@ function clusterPartsOf(
   return { timing, chain, late, checkoutOf, ...forecast, smallDisks: small, ...launch, ...(watches === undefined ? {} : { watches }) };
 }
 
-function processOptionsOf({ runtime, application, applicationFile, parameters, control, signatures, isDevChain, name }: LiveOptions) {
-  return { runtime, application, applicationFile, parameters, control, signatures, devName: isDevChain === true ? name : undefined };
+function processOptionsOf(options: LiveOptions) {
+  const { runtime, application, applicationFile, parameters, control, signatures, finality, isDevChain, name } = options;
+  return {
+    runtime,
+    application,
+    applicationFile,
+    parameters,
+    control,
+    signatures,
+    finality,
+    devName: isDevChain === true ? name : undefined,
+  };
 }

@@ -1,6 +1,7 @@
 /** The options of `testnet up`. `startTestnet` takes the same ones in camel case, and reads them with the same function (TN24). */
 
 import { usageFailure } from "../../node/command/failure.ts";
+import { FINALITY_OPTION, type FinalityChoice, finalityChoiceOf } from "../../node/command/finality_option.ts";
 import { choiceOf, integerOf, type OptionTable, type OptionValues } from "../../node/command/options.ts";
 import { OWN_RUNTIME, type RuntimeChoice } from "../../node/command/runtimes.ts";
 import { type ApplicationChoice, applicationChoiceOf } from "../../node/modules/application_option.ts";
@@ -13,7 +14,7 @@ import { SIGNATURES_OPTION, type SignaturesChoice, signaturesOf } from "../signa
 import { LIVE_LOAD_MAX } from "./commands.ts";
 
 /** What to start. It is plain JSON, because `up` passes it to the host process. */
-export interface HostPlan extends ApplicationChoice, SignaturesChoice, ClustersChoice {
+export interface HostPlan extends ApplicationChoice, SignaturesChoice, FinalityChoice, ClustersChoice {
   readonly name: string;
   /** Undefined for the default port, or a nearby one if that is taken. */
   readonly port: number | undefined;
@@ -58,6 +59,7 @@ export const UP_OPTIONS = {
   ...MODULE_OPTION,
   ...RECEIPTS_OPTIONS,
   ...SIGNATURES_OPTION,
+  ...FINALITY_OPTION,
 } as const;
 
 export const upOptionsOf = (modules: readonly TestnetModule[]): OptionTable => ({ ...UP_OPTIONS, ...moduleOptionsOf(modules) });
@@ -85,6 +87,7 @@ export function hostPlanOf(values: OptionValues<typeof UP_OPTIONS>, modules: rea
     runtime: choiceOf(values.runtime, { name: "--runtime", allowed: ["node", "deno", "mixed"], fallback: OWN_RUNTIME }),
     receipts: receiptsOf(values, network),
     ...signaturesOf(values),
+    ...finalityChoiceOf(values),
     modulePlans,
     moduleName: activatedOf(modules, { moduleName: values.module, application: choice.application }).at(-1)?.name,
     parameters: givenParametersOf(values, choice),

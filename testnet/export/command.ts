@@ -4,6 +4,7 @@
 import { randomBytes } from "node:crypto";
 import process from "node:process";
 import { chainIdOf } from "../../crypto/hashes.ts";
+import { withFinality } from "../../crypto/planned_finality.ts";
 import { withLatestMarkets } from "../../crypto/planned_markets.ts";
 import { EXIT_CODES } from "../../node/command/failure.ts";
 import { createOutput } from "../../node/command/output.ts";
@@ -47,7 +48,7 @@ export async function exportTestnet(options: ExportOptions, modules: readonly Te
 }
 
 /** All clusters fund the same accounts. TN36: where a module has a service, they activate it, and the issuer is their venue. */
-async function testnetOf({ application, clusters = 1 }: ExportOptions, modules: readonly TestnetModule[]): Promise<NewNetwork> {
+async function testnetOf({ application, finality, clusters = 1 }: ExportOptions, modules: readonly TestnetModule[]): Promise<NewNetwork> {
   const [issuer, ...accounts] = deriveAccounts(randomBytes(32), ACCOUNTS + 1);
   assert(issuer !== undefined, "the first derived account is the issuer");
   const isLedger = application === "ledger";
@@ -58,9 +59,10 @@ async function testnetOf({ application, clusters = 1 }: ExportOptions, modules: 
   const funded = [...accounts, ...(plan === undefined ? [] : [issuer]), ...services];
   const assets = isLedger ? [{ asset: FEE_ASSET, decimals: 6, issuer: issuer.account }] : [];
   const withModules = (genesis: Genesis): Genesis => {
-    if (plan === undefined) return genesis;
+    if (plan === undefined) return withFinality(genesis, finality);
     const markets = { ...DEFAULT_MARKET_FIGURES, venue: issuer.account, subaccountFee: 1_000n };
-    return withLatestMarkets({ ...genesis, markets, plan: withTestnetSymbols(plan, { assets, registrar: issuer.account }) });
+    const named = withTestnetSymbols(plan, { assets, registrar: issuer.account });
+    return withFinality(withLatestMarkets({ ...genesis, markets, plan: named }), finality);
   };
   return {
     services,

@@ -3,6 +3,7 @@
 import { isIPv4, isIPv6 } from "node:net";
 import { isAbsolute } from "node:path";
 import { usageFailure } from "../../node/command/failure.ts";
+import { FINALITY_OPTION, type FinalityChoice, finalityChoiceOf } from "../../node/command/finality_option.ts";
 import { choiceOf, helpOf, integerOf, JSON_OPTION, type OptionValues, readOptionsAndWords } from "../../node/command/options.ts";
 import { applicationChoiceOf } from "../../node/modules/application_option.ts";
 import { VALIDATORS_MAX } from "../../types/limits.ts";
@@ -26,7 +27,7 @@ export interface Target<Name = EngineName | "plain"> extends ClustersChoice {
   readonly usesIpv6: boolean;
 }
 
-export interface ExportOptions extends Target<EngineName>, SignaturesChoice {
+export interface ExportOptions extends Target<EngineName>, SignaturesChoice, FinalityChoice {
   readonly application: ApplicationName;
   readonly json: boolean;
 }
@@ -56,6 +57,7 @@ const OPTIONS = {
   ...CLUSTERS_OPTION,
   application: { type: "string", value: "ledger|null", about: "the ledger, or an application that only orders bytes (default: ledger)" },
   ...SIGNATURES_OPTION,
+  ...FINALITY_OPTION,
   json: JSON_OPTION,
   help: { type: "boolean", short: "h", about: "show this help" },
 } as const;
@@ -81,7 +83,10 @@ export function parseExportOptions(args: readonly string[]): ParsedExportOptions
   const target = targetOf(choiceOf(name, { name: "the engine", allowed: ENGINE_NAMES, fallback: "compose" }), directory, values);
   const { application, applicationFile } = applicationChoiceOf(values.application ?? "ledger");
   if (applicationFile !== undefined) throw usageFailure(APPLICATION_NOT_COPIED);
-  return { type: "export", options: { ...target, ...signaturesOf(values), application, json: values.json === true } };
+  return {
+    type: "export",
+    options: { ...target, ...signaturesOf(values), ...finalityChoiceOf(values), application, json: values.json === true },
+  };
 }
 
 /** Throws CommandFailure "usage". */

@@ -2,6 +2,7 @@
  *  every transaction, and no unexpected exit. Facts of older releases, if they record any, have another format. */
 
 import { CommandFailure } from "../../../node/command/failure.ts";
+import type { FinalityChoice } from "../../../node/command/finality_option.ts";
 import type { Output } from "../../../node/command/output.ts";
 import type { RuntimeChoice } from "../../../node/command/runtimes.ts";
 import type { Finding } from "../../control/conclusion.ts";
@@ -13,7 +14,7 @@ import { untilAborted } from "../waiting.ts";
 import type { ProcessScenario } from "./scenario.ts";
 import { describeScenario, stageOf } from "./stage.ts";
 
-export interface MixedReleasesOptions {
+export interface MixedReleasesOptions extends FinalityChoice {
   readonly chaos: Partial<ChaosRun> | undefined;
   readonly tell: ReturnType<ProcessScenario["prepare"]>["tell"];
   /** Other terminals find the testnet under this name. */
@@ -40,6 +41,7 @@ export async function runMixedReleases(options: MixedReleasesOptions): Promise<r
     ...{ name, validators, application: "ledger", load: LOAD, runtime, onLook: options.onLook },
     ...(options.active && { modules: options.active, moduleName: options.active.at(-1)?.name }),
     ...options.traffic,
+    finality: options.finality,
     chaos: { timing: TIMING, late: [], begin: [], seed: 0, ...chaos },
     onProgress: (text) => output.live(text),
     onDown: () => down.abort(new CommandFailure("usage", `${name} was stopped before the verdict`)),

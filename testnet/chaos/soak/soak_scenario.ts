@@ -44,12 +44,12 @@ export function soakScenario({ lastsMs, seed, validators, scenarios }: SoakOptio
 
 /** Why these scenarios cannot share one cluster, or undefined if they can. */
 export function clusterMismatch(scenarios: readonly Scenario[]): string | undefined {
-  const clusterOf = ({ weights, topology, application, byzantine, workload, protocol, members }: Scenario): string =>
-    JSON.stringify([weights, topology, application, byzantine, workload, members, { ...protocol, deltaMsMin: 0, deltaMsMax: 0 }]);
+  const clusterOf = ({ weights, topology, application, byzantine, workload, protocol, members, finality }: Scenario): string =>
+    JSON.stringify([weights, topology, application, byzantine, workload, members, finality, { ...protocol, deltaMsMin: 0, deltaMsMax: 0 }]);
   const [first] = scenarios;
   const other = scenarios.find((each) => first !== undefined && clusterOf(each) !== clusterOf(first));
   if (first === undefined || other === undefined) return undefined;
-  return `${first.name} and ${other.name} need different clusters: a soak keeps one, so validators, topology, workload, members and Byzantine validators must be the same`;
+  return `${first.name} and ${other.name} need different clusters: a soak keeps one, so validators, topology, workload, finality, members and Byzantine validators must be the same`;
 }
 
 /** A scenario's faults, each with its own end, since no heal follows. A validator that would start late is killed instead. */
