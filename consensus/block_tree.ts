@@ -4,7 +4,7 @@
 
 import { assert } from "../types/assert.ts";
 import type { BlockHeader, EpochEnd, Proposal } from "../types/blocks/block.ts";
-import type { BlockHash, Height, TimestampMs, ValidatorIndex, View } from "../types/ids.ts";
+import type { BlockHash, Height, MonotonicMs, TimestampMs, ValidatorIndex, View } from "../types/ids.ts";
 import type { ProtocolRules } from "../types/protocol_rules.ts";
 import type { Sender } from "../types/sender.ts";
 import type { Writable } from "../types/writable.ts";
@@ -39,10 +39,11 @@ export interface TreeBlock {
   readonly blockHash: BlockHash;
   readonly proposal: Proposal;
   readonly from: Sender;
+  readonly heldSinceMs: MonotonicMs;
   body: BodyState;
   /** Set by the tree. */
   isConnected: boolean;
-  /** Known to have a QC, by itself or as the ancestor of a block that has one. Set by the tree. */
+  /** Known to have a QC or KC, by itself or as the ancestor of a block that has one. Set by the tree. */
   isCertified: boolean;
 }
 

@@ -6,6 +6,7 @@ import type { Block, BlockHeader, Justification } from "../types/blocks/block.ts
 import { View } from "../types/ids.ts";
 import { INLINE_TIMEOUT_CERTIFICATES_MAX, SIGNERS_BYTES } from "../types/limits.ts";
 import type { BlsSuite, VerifyEd25519 } from "../types/suites.ts";
+import { isParentKind, provesFinality } from "../types/votes/fast_finality.ts";
 import { ballotSigningBytes, type SigningDomain } from "../types/votes/signing.ts";
 import { isQuorum, Signers, type ValidatorSetContext, weightOfSigners } from "../types/votes/validator_set.ts";
 import type { Certificate } from "../types/votes/vote.ts";
@@ -22,6 +23,11 @@ export interface CertificateContext {
 /** The whole check: epoch, bitfield, weight, signature. */
 export function isCertificateValid(certificate: Certificate, context: CertificateContext): boolean {
   return isCertificateWellFormed(certificate, context) && isCertificateSigned(certificate, context);
+}
+
+/** FF3: a valid CC or FC. */
+export function isFinalityProven(certificate: Certificate, context: CertificateContext): boolean {
+  return provesFinality(certificate, context.validators) && isCertificateValid(certificate, context);
 }
 
 /** Everything but the signature. */
@@ -43,8 +49,8 @@ export function isCertificateSigned(certificate: Certificate, { domain, validato
   return bls.verifyAggregate(publicKeys, ballotSigningBytes(domain, certificate.ballot), certificate.signature);
 }
 
-/** R1: checks the shape of a header's justification, without signatures: the parent's QC (none on the first block of an epoch), and the
- *  newest TCs of the skipped views, without a gap, up to the limit. */
+/** R1: checks the shape of a header's justification, without signatures: the parent's QC or KC (none on the first block of an epoch),
+ *  and the newest TCs of the skipped views, without a gap, up to the limit. */
 export function isJustificationShaped(header: BlockHeader, justification: Justification, start: EpochStart = GENESIS_START): boolean {
   const { parentCertificate, timeoutCertificates } = justification;
   if (header.parentView === start.view) {
@@ -68,6 +74,6 @@ export function isBlockJustified(block: Block, context: CertificateContext & { r
 }
 
 function namesParent({ ballot }: Certificate, header: BlockHeader): boolean {
-  const isOfBlock = ballot.kind === "vote" && ballot.epoch === header.epoch && ballot.blockHash === header.parentHash;
+  const isOfBlock = isParentKind(ballot.kind) && ballot.epoch === header.epoch && ballot.blockHash === header.parentHash;
   return isOfBlock && ballot.view === header.parentView && ballot.height === header.height - 1;
 }

@@ -4,6 +4,7 @@
 
 import { View } from "../types/ids.ts";
 import type { Sender } from "../types/sender.ts";
+import { isParentKind } from "../types/votes/fast_finality.ts";
 import type { Ballot, Certificate } from "../types/votes/vote.ts";
 import { isCertificateSigned, isCertificateValid, isCertificateWellFormed } from "./certificate_check.ts";
 import { blame, emit, enterView, finalViewOf, type Machine, penalize, wantBlock } from "./machine.ts";
@@ -23,8 +24,8 @@ export function absorbCertificate(
   if (ballot.epoch !== machine.epoch) return "invalid";
   // One certificate per ballot is enough, unless a second one shows a signature of ours that we did not record (R17).
   if (isForeignIn(machine, certificate) && !showsOwnSignature(machine, certificate, source.from)) return "invalid";
-  const known = machine.certificates.of(ballot.kind, ballot.view);
-  if (known !== undefined) return known.ballot.blockHash === ballot.blockHash ? "held" : "conflicting";
+  const compared = machine.certificates.compare(certificate);
+  if (compared !== "new") return compared;
   if (isUseless(machine, ballot, source.isAsked)) return "held";
   const context = machine.options;
   if (!isCertificateWellFormed(certificate, context) || !isCertificateSigned(certificate, context)) {
@@ -47,7 +48,7 @@ function showsOwnSignature(machine: Machine, certificate: Certificate, from: Sen
  *  proposals. */
 function isUseless(machine: Machine, ballot: Ballot, isAsked: boolean): boolean {
   const { root } = machine.tree;
-  if (ballot.kind === "vote" && ballot.view === root.view) return ballot.blockHash !== root.blockHash;
+  if (isParentKind(ballot.kind) && ballot.view === root.view) return ballot.blockHash !== root.blockHash;
   if (ballot.view <= root.view) return true;
   const isInRange = machine.timeoutsAsked !== undefined && ballot.view <= machine.timeoutsAsked.toView;
   return ballot.kind === "timeout" && ballot.view < machine.view && !isAsked && !isInRange;
@@ -57,7 +58,8 @@ function isUseless(machine: Machine, ballot: Ballot, isAsked: boolean): boolean 
 export function certifyVotes(machine: Machine, ballot: Ballot): boolean {
   const { certificate, bad } = machine.votes.certify(ballot);
   for (const wrong of bad) blame(machine, wrong);
-  if (certificate !== undefined) acceptCertificate(machine, certificate);
+  // Wrong signatures may leave of an FC only the QC that we hold.
+  if (certificate !== undefined && machine.certificates.compare(certificate) === "new") acceptCertificate(machine, certificate);
   return certificate !== undefined;
 }
 
@@ -65,13 +67,18 @@ export function certifyVotes(machine: Machine, ballot: Ballot): boolean {
 function acceptCertificate(machine: Machine, certificate: Certificate): void {
   const { ballot } = certificate;
   const isAnswer = ballot.kind === "timeout" && ballot.view < machine.view;
+  const hadQuorum = machine.certificates.of("vote", ballot.view) !== undefined;
   machine.certificates.add(certificate);
   noteSigners(machine.lastSigned, certificate);
   machine.bestParent = undefined;
   if (!isAnswer && machine.self !== undefined) emit(machine, { type: "forwardCertificate", certificate });
   switch (ballot.kind) {
     case "vote":
-      return onQuorum(machine, certificate);
+    case "fastVote":
+      // FF3: `finality.ts` finds an FC among the CCs.
+      return hadQuorum ? undefined : onQuorum(machine, certificate);
+    case "keep":
+      return onKept(machine, certificate);
     case "commit":
       return onCommit(machine, certificate);
     case "timeout":
@@ -88,6 +95,17 @@ function onQuorum(machine: Machine, certificate: Certificate): void {
   if (ballot.view >= machine.view) enterView(machine, { view: View.next(ballot.view), by: "QC", certificate });
   if (ballot.view <= finalViewOf(machine)) return;
   machine.pendingCommits.add(ballot.view);
+  noteCertified(machine, ballot);
+}
+
+/** FF8: a KC ends the view and certifies its block as a parent. It causes no commit vote. */
+function onKept(machine: Machine, certificate: Certificate): void {
+  const { ballot } = certificate;
+  if (ballot.view >= machine.view) enterView(machine, { view: View.next(ballot.view), by: "KC", certificate });
+  noteCertified(machine, ballot);
+}
+
+function noteCertified(machine: Machine, ballot: Ballot): void {
   const block = machine.tree.get(ballot.blockHash);
   if (block === undefined) wantBlock(machine, ballot);
   else if (block.isConnected) emit(machine, { type: "certified", blockHash: ballot.blockHash, view: ballot.view });

@@ -1,60 +1,99 @@
-/** The verified certificates that we hold, one per kind and view, all above the last final view (and the QC of the last
- *  final block, which the next proposal needs). R3: known ones are recognised before a signature is looked at.
- *  R10: a certificate gets here only after verification, so a forger cannot fill it; finality prunes it. */
+/** The verified certificates that we hold, all above the last final view (and the QC or KC of the last final block, which the next
+ *  proposal needs). R3: known ones are recognised before a signature is looked at. R10: a certificate gets here only after verification,
+ *  so a forger cannot fill it; finality prunes it. FF3: an FC fills the slots of both QC and CC. FF12: KCs are held by view and block. */
 
-import { type ValidatorIndex, View } from "../types/ids.ts";
-import { Signers } from "../types/votes/validator_set.ts";
-import type { Certificate, VoteKind } from "../types/votes/vote.ts";
+import { type BlockHash, type ValidatorIndex, View } from "../types/ids.ts";
+import { isParentKind, isVoteKind, provesFinality } from "../types/votes/fast_finality.ts";
+import { Signers, type ValidatorSetContext } from "../types/votes/validator_set.ts";
+import type { Certificate } from "../types/votes/vote.ts";
 import type { Writable } from "../types/writable.ts";
 
+/** A view has one slot of each. vote: its QC, of either kind of vote. commit: its CC or FC. timeout: its TC. */
+export type CertificateSlot = "vote" | "commit" | "timeout";
+
+/** A certificate, or the votes that would make one. */
+export type Tallied = Pick<Certificate, "ballot" | "signers">;
+
 export interface Certificates {
-  of(kind: VoteKind, view: View): Certificate | undefined;
+  of(slot: CertificateSlot, view: View): Certificate | undefined;
+  /** The QC of this block, or else its KC. */
+  ofBlock(view: View, blockHash: BlockHash): Certificate | undefined;
+  /** Whether the view has a TC or a KC. */
+  isLost(view: View): boolean;
+  /** held: it proves nothing that ours do not. conflicting: one of its slots holds a certificate of another block. */
+  compare(tallied: Tallied): "new" | "held" | "conflicting";
+  /** Fills those of its slots that are empty. */
   add(certificate: Certificate): void;
-  /** QCs, the highest view first. */
+  /** QCs and KCs, the highest view first, and a view's QC before its KCs. */
   quorums(): readonly Certificate[];
-  /** CCs not yet acted upon, the highest view first. */
+  /** CCs and FCs not yet acted upon, the highest view first. */
   commits(): readonly Certificate[];
+  /** A QC or KC. */
   readonly highestQuorum: Certificate | undefined;
   /** The lowest view in (parentView, view) without a TC; undefined when R1's chain is complete. */
   firstMissingTimeout(range: { readonly parentView: View; readonly view: View }): View | undefined;
   /** TCs with views in [fromView, toView], ascending, at most `countMax`. */
   timeouts(range: { readonly fromView: View; readonly toView: View; readonly countMax: number }): readonly Certificate[];
-  /** Those with the signature of `validator`, the newest `countMax` of each kind. */
+  /** Those with the signature of `validator`, the newest `countMax` each of `quorums`, `commits` and the TCs. */
   signedBy(validator: ValidatorIndex, countMax: number): readonly Certificate[];
   prune(finalView: View): void;
 }
 
-export function createCertificates(): Certificates {
-  const byKind: Readonly<Record<VoteKind, Map<View, Certificate>>> = { vote: new Map(), commit: new Map(), timeout: new Map() };
+export function createCertificates(validators: ValidatorSetContext, recoveredFinalView: View): Certificates {
+  const bySlot: Readonly<Record<CertificateSlot, Map<View, Certificate>>> = { vote: new Map(), commit: new Map(), timeout: new Map() };
+  const kept = new Map<View, readonly Certificate[]>();
+  let prunedView = recoveredFinalView;
+
+  function slotsOf(tallied: Tallied): readonly CertificateSlot[] {
+    const { kind, view } = tallied.ballot;
+    if (kind === "fastVote") return view > prunedView && provesFinality(tallied, validators) ? ["vote", "commit"] : ["vote"];
+    return kind === "keep" ? [] : [kind];
+  }
 
   const certificates: Writable<Certificates> = {
     highestQuorum: undefined,
-    of: (kind, view) => byKind[kind].get(view),
+    of: (slot, view) => bySlot[slot].get(view),
+    ofBlock(view, blockHash) {
+      const quorum = bySlot.vote.get(view);
+      return quorum?.ballot.blockHash === blockHash ? quorum : kept.get(view)?.find(({ ballot }) => ballot.blockHash === blockHash);
+    },
+    isLost: (view) => bySlot.timeout.has(view) || kept.has(view),
+    compare(tallied) {
+      const { kind, view, blockHash } = tallied.ballot;
+      if (kind === "keep") return certificates.ofBlock(view, blockHash) === undefined ? "new" : "held";
+      const known = slotsOf(tallied).map((slot) => bySlot[slot].get(view));
+      if (known.some((each) => each !== undefined && each.ballot.blockHash !== blockHash)) return "conflicting";
+      return known.includes(undefined) ? "new" : "held";
+    },
     add(certificate) {
       const { kind, view } = certificate.ballot;
-      byKind[kind].set(view, certificate);
-      if (kind === "vote" && view > (certificates.highestQuorum?.ballot.view ?? -1)) certificates.highestQuorum = certificate;
+      for (const slot of slotsOf(certificate)) if (!bySlot[slot].has(view)) bySlot[slot].set(view, certificate);
+      if (kind === "keep") kept.set(view, [...(kept.get(view) ?? NONE), certificate]);
+      const highestView = certificates.highestQuorum?.ballot.view ?? -1;
+      if (isVoteKind(kind) ? view >= highestView : isParentKind(kind) && view > highestView) certificates.highestQuorum = certificate;
     },
-    quorums: () => descending(byKind.vote),
-    commits: () => descending(byKind.commit),
+    quorums: () => (kept.size === 0 ? descending(bySlot.vote) : [...bySlot.vote.values(), ...kept.values()].flat().sort(byViewDescending)),
+    commits: () => descending(bySlot.commit),
     firstMissingTimeout({ parentView, view }) {
       for (let skipped = View.next(parentView); skipped < view; skipped = View.next(skipped)) {
-        if (!byKind.timeout.has(skipped)) return skipped;
+        if (!bySlot.timeout.has(skipped)) return skipped;
       }
       return undefined;
     },
     timeouts({ fromView, toView, countMax }) {
-      const held = [...byKind.timeout.values()].filter(({ ballot }) => ballot.view >= fromView && ballot.view <= toView);
+      const held = [...bySlot.timeout.values()].filter(({ ballot }) => ballot.view >= fromView && ballot.view <= toView);
       return held.sort((left, right) => left.ballot.view - right.ballot.view).slice(0, countMax);
     },
     signedBy(validator, countMax) {
-      const signed = (kind: VoteKind) => descending(byKind[kind]).filter(({ signers }) => Signers.has(signers, validator));
-      return [...signed("vote").slice(0, countMax), ...signed("commit").slice(0, countMax), ...signed("timeout").slice(0, countMax)];
+      const lists = [certificates.quorums(), certificates.commits(), descending(bySlot.timeout)];
+      return lists.flatMap((list) => list.filter(({ signers }) => Signers.has(signers, validator)).slice(0, countMax));
     },
     prune(finalView) {
-      for (const view of byKind.vote.keys()) if (view < finalView) byKind.vote.delete(view);
-      for (const view of byKind.timeout.keys()) if (view <= finalView) byKind.timeout.delete(view);
-      for (const view of byKind.commit.keys()) if (view <= finalView) byKind.commit.delete(view);
+      prunedView = finalView;
+      for (const view of bySlot.vote.keys()) if (view < finalView) bySlot.vote.delete(view);
+      for (const view of kept.keys()) if (view < finalView) kept.delete(view);
+      for (const view of bySlot.timeout.keys()) if (view <= finalView) bySlot.timeout.delete(view);
+      for (const view of bySlot.commit.keys()) if (view <= finalView) bySlot.commit.delete(view);
       if ((certificates.highestQuorum?.ballot.view ?? 0) < finalView) certificates.highestQuorum = undefined;
     },
   };
@@ -63,8 +102,10 @@ export function createCertificates(): Certificates {
 
 const NONE: readonly Certificate[] = [];
 
+const byViewDescending = (left: Certificate, right: Certificate): number => right.ballot.view - left.ballot.view;
+
 function descending(certificates: ReadonlyMap<View, Certificate>): readonly Certificate[] {
   if (certificates.size === 0) return NONE;
   const all = [...certificates.values()];
-  return all.length < 2 ? all : all.sort((left, right) => right.ballot.view - left.ballot.view);
+  return all.length < 2 ? all : all.sort(byViewDescending);
 }

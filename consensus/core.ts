@@ -8,11 +8,12 @@ import { absorbCertificate } from "./certificate_flow.ts";
 import { askForSignatures, endDoubleSignCheck, heldSignaturesOf, onHeldSignatures, retryDoubleSignCheck } from "./double_sign_check.ts";
 import { finalizeCertified, onSynced } from "./finality.ts";
 import type { Consensus, ConsensusEffect, ConsensusInput, ConsensusOptions, ConsensusStatus, ConsensusTimer } from "./interface.ts";
+import { castKeeps } from "./keep_flow.ts";
 import { isCheckPostponed, proveAll, proveHeight } from "./link_finality.ts";
 import { armTimer, bestParentOf, canSign, emit, leaderUnder, type Machine, unfinalHeightsOf } from "./machine.ts";
 import { resumeSigning } from "./own_signatures.ts";
 import { aheadByMs } from "./proposal_check.ts";
-import { onAncestors, onBodyChecked, onFetchedBlock, onProposal } from "./proposal_flow.ts";
+import { onAncestors, onBodyChecked, onFetchedBlock, onProposal, onVotedBlock } from "./proposal_flow.ts";
 import { createMachine, start } from "./recovery.ts";
 import { askWhenDue, isAnythingPending, repeatAll } from "./resend.ts";
 import { castCommitVotes, castTimeout, castVoteForProposal, lookAgainMs, onBuilt, startBuild } from "./signing.ts";
@@ -78,6 +79,8 @@ function accept(machine: Machine, input: ConsensusInput): void {
       return emit(machine, { type: "tellSignatures", to: input.by, held: heldSignaturesOf(machine, input.by) });
     case "fetchedBlock":
       return onFetchedBlock(machine, input.from, input.proposal);
+    case "votedBlock":
+      return onVotedBlock(machine, input.from, input.proposal);
     case "ancestors":
       return onAncestors(machine, input.proposals);
     case "bodyChecked":
@@ -134,9 +137,10 @@ function decide(machine: Machine): void {
   castCommitVotes(machine);
   if (isBeforeGenesis(machine)) return;
   if (machine.shouldTimeOut) castTimeout(machine);
+  const keepableAtMs = castKeeps(machine);
   const votableAtMs = castVoteForProposal(machine);
   const dueAtMs = startBuild(machine);
-  for (const atMs of [votableAtMs, dueAtMs]) if (atMs !== undefined) armTimer(machine, "propose", atMs);
+  for (const atMs of [keepableAtMs, votableAtMs, dueAtMs]) if (atMs !== undefined) armTimer(machine, "propose", atMs);
   const isGivenUp = machine.records.get(machine.view).hasTimedOut;
   if (canSign(machine) && !isGivenUp) armTimer(machine, "view", machine.pacemaker.deadlineMs);
   if (isAnythingPending(machine)) armTimer(machine, "resend", machine.pacemaker.resendDueMs);

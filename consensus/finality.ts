@@ -1,9 +1,10 @@
-/** From a CC to final blocks. R7: a block and its ancestors, in order, exactly once. E6: in an epoch nothing above its closing block. R9: records are forgotten here and nowhere
+/** From a CC or FC to final blocks. R7: a block and its ancestors, in order, exactly once. E6: in an epoch nothing above its closing block. R9: records are forgotten here and nowhere
  *  else, when the CC was handed out. Catch-up may move the root too; then the replica has finalized already. */
 
 import { hashHeader } from "../crypto/hashes.ts";
 import { type BlockHeader, isClosing } from "../types/blocks/block.ts";
 import { type BlockHash, View } from "../types/ids.ts";
+import { provesFinality } from "../types/votes/fast_finality.ts";
 import { Signers } from "../types/votes/validator_set.ts";
 import type { Certificate } from "../types/votes/vote.ts";
 import { factsOf, type ParentFacts, type TreeBlock } from "./block_tree.ts";
@@ -54,9 +55,12 @@ export function onSynced(
   // E6: a tail block names the closing block that it makes final.
   if (tail !== undefined && tail.end?.closingHash !== last.blockHash) return;
   const proven = tail === undefined ? last : { header: tail, blockHash: hashHeader(tail) };
-  const isOfProven = ballot.kind === "commit" && ballot.epoch === machine.epoch && ballot.blockHash === proven.blockHash;
+  const isOfProven =
+    provesFinality(certificate, machine.options.validators) && ballot.epoch === machine.epoch && ballot.blockHash === proven.blockHash;
   if (!isOfProven || ballot.view !== proven.header.view || ballot.height !== proven.header.height) return;
   if (machine.self !== undefined && Signers.has(certificate.signers, machine.self)) noteOwnSignature(machine, ballot);
+  // FF3: an FC is also the QC that our next proposal needs.
+  if (ballot.kind === "fastVote") machine.certificates.add(certificate);
   moveRoot(machine, blocks, { certificate, isRootHeld: machine.tree.get(last.blockHash)?.body === "valid" });
 }
 

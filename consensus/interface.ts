@@ -6,6 +6,7 @@ import type { BlockHash, Epoch, Height, Moment, StateRoot, TimestampMs, Validato
 import type { ProtocolRules } from "../types/protocol_rules.ts";
 import type { PenaltyReason, Sender } from "../types/sender.ts";
 import type { BlsSuite, VerifyEd25519 } from "../types/suites.ts";
+import type { BeatenProof } from "../types/votes/beaten_proof.ts";
 import type { Evidence } from "../types/votes/evidence.ts";
 import type { HeldSignatures } from "../types/votes/held_signatures.ts";
 import type { SafetyRecord } from "../types/votes/safety_record.ts";
@@ -31,6 +32,8 @@ export type ConsensusInput =
   | { readonly type: "signaturesAsked"; readonly by: ValidatorIndex }
   /** A certified or final block's header that we had asked for with `fetchBlock`, at any view; never makes us vote for a view we left. */
   | { readonly type: "fetchedBlock"; readonly from: Sender; readonly proposal: Proposal }
+  /** Answer to `fetchVotedBlock`. It is checked like a proposal. */
+  | { readonly type: "votedBlock"; readonly from: Sender; readonly proposal: Proposal }
   /** The replica's verdict on a body it was asked to check with `checkBody`: held, well-formed, root correct. */
   | { readonly type: "bodyChecked"; readonly blockHash: BlockHash; readonly isValid: boolean }
   /** SP14: somebody needs a checked CC for this final height now. Left out: for all final blocks. */
@@ -56,6 +59,8 @@ export type ConsensusEffect =
   /** R9: record before any later effect of this step is performed. */
   | { readonly type: "persistRecord"; readonly record: SafetyRecord }
   | { readonly type: "persistEvidence"; readonly evidence: Evidence }
+  /** FF6: before any later effect of this step. */
+  | { readonly type: "persistBeaten"; readonly proof: BeatenProof }
   /** R17: before any later effect of this step. */
   | { readonly type: "persistStop"; readonly change: StopChange }
   /** R16: ask all validators what they hold of our signatures. */
@@ -86,6 +91,8 @@ export type ConsensusEffect =
   | { readonly type: "checkBody"; readonly blockHash: BlockHash; readonly proposal: Proposal; readonly from: Sender }
   /** A certificate names a block that we lack. */
   | { readonly type: "fetchBlock"; readonly blockHash: BlockHash; readonly view: View }
+  /** FF7: a fast vote, which came from `from`, names a block that we lack. No quorum vouches for its transactions. */
+  | { readonly type: "fetchVotedBlock"; readonly blockHash: BlockHash; readonly from: Sender }
   | { readonly type: "fetchTimeoutCertificates"; readonly fromView: View; readonly toView: View }
   /** R7: these blocks, ascending, are final by `certificate`, each exactly once. When the last is a closing block, the core has ended with its epoch (E6);
    *  `tail`: the certificate is of this tail block above it. */
@@ -103,7 +110,7 @@ export type ConsensusEffect =
   /** These blocks are on a dead fork. Their bodies may be dropped, and their transactions return to the pool. */
   | { readonly type: "abandon"; readonly blockHashes: readonly BlockHash[] }
   | { readonly type: "certified"; readonly blockHash: BlockHash; readonly view: View }
-  | { readonly type: "enteredView"; readonly view: View; readonly by: "start" | "QC" | "TC" | "CC"; readonly leader: ValidatorIndex }
+  | { readonly type: "enteredView"; readonly view: View; readonly by: "start" | "QC" | "TC" | "CC" | "KC"; readonly leader: ValidatorIndex }
   | { readonly type: "penalize"; readonly sender: Sender; readonly reason: PenaltyReason }
   | { readonly type: "setTimer"; readonly timer: ConsensusTimer; readonly afterMs: number }
   | { readonly type: "cancelTimer"; readonly timer: ConsensusTimer };
@@ -131,7 +138,7 @@ export interface ConsensusConfig {
 export interface RecoveredConsensus {
   readonly records: readonly SafetyRecord[];
   readonly finalHead: FinalHead;
-  /** CC of the final head; undefined at genesis. */
+  /** CC or FC of the final head; undefined at genesis. */
   readonly finalCertificate: Certificate | undefined;
   readonly proposals: readonly Proposal[];
   /** Final headers of the schedule window up to the head, ascending (leaders' activity is computed from them). */
@@ -164,6 +171,8 @@ export interface ConsensusOptions {
   readonly resumesSigning?: boolean | undefined;
   /** Left out: the epoch begins with genesis. */
   readonly start?: EpochStart | undefined;
+  /** FF15: the executed height from which blocks may be fast, once we have executed it. Left out: never. */
+  readonly fastFromHeight?: (() => Height | undefined) | undefined;
   readonly harness?: ConsensusHarness;
 }
 

@@ -7,6 +7,7 @@ import { type BlockHeader, openingCountOf } from "../types/blocks/block.ts";
 import type { Height } from "../types/ids.ts";
 import type { Ballot } from "../types/votes/vote.ts";
 import { certifyVotes } from "./certificate_flow.ts";
+import { needsCommitCertificate } from "./fast_blocks.ts";
 import { emit, type Machine } from "./machine.ts";
 
 /** The CC of every height that this divides is checked at once. All validators then prove the same heights, which headers name. */
@@ -23,6 +24,8 @@ export function postponeCheck(machine: Machine, ballot: Ballot): boolean {
   const { unproven, nowMs } = machine;
   const header = unproven.length < UNPROVEN_MAX ? nextFinalHeader(machine, ballot) : undefined;
   if (header === undefined || !isPlain(header) || machine.votes.isVerified(ballot)) return false;
+  const parent = machine.tree.facts(header.parentHash);
+  if (parent !== undefined && needsCommitCertificate(machine, header, parent)) return false;
   const { proofDelayMs } = machine.options.config;
   if (proofDelayMs === undefined) return false;
   unproven.push(ballot);

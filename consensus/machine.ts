@@ -35,7 +35,7 @@ export interface SeenProposal {
 
 export interface BestParent {
   readonly facts: ParentFacts;
-  /** Undefined over genesis, and where we hold only a CC of the parent. */
+  /** Its QC or KC. Undefined over genesis, and where we hold only a CC of the parent. */
   readonly quorum: Certificate | undefined;
   /** R1: the lowest skipped view whose TC we lack. */
   readonly missingTimeout: View | undefined;
@@ -49,6 +49,14 @@ export interface DoubleSignCheck {
   finalView: View | undefined;
   askedAtMs: number;
   isOver: boolean;
+}
+
+/** FF6, FF7: what we have done about the fast votes of others since we gave up the current view. A restart does it all again. */
+export interface Keeping {
+  readonly kept: Map<BlockHash, Ballot>;
+  readonly asked: Map<BlockHash, { readonly count: number; readonly againMs: number }>;
+  /** The proof that the block of our own fast vote is beaten was handed to storage. */
+  isOwnBeaten: boolean;
 }
 
 export interface Machine {
@@ -83,7 +91,7 @@ export interface Machine {
   readonly doubleSignCheck: DoubleSignCheck;
   /** The newest certificate with each validator's signature. */
   readonly lastSigned: Map<ValidatorIndex, Certificate>;
-  /** The CC that made the root final, or a descendant of it; undefined over genesis. */
+  /** The CC or FC that made the root final, or a descendant of it; undefined over genesis. */
   finalCertificate: Certificate | undefined;
   /** SP14: the commit ballots of the blocks above the root that are final without a checked CC, ascending. */
   unproven: Ballot[];
@@ -95,6 +103,7 @@ export interface Machine {
   resumption: { aboveView: View | undefined } | undefined;
   /** R5: time out of this view at once. */
   shouldTimeOut: boolean;
+  keeping: Keeping | undefined;
   /** The build under way: view and parent. */
   building: { readonly view: View; readonly parentHash: BlockHash } | undefined;
   timeoutsAsked: { readonly fromView: View; readonly toView: View } | undefined;
@@ -149,33 +158,35 @@ export function blame(machine: Machine, slot: Slot): void {
   penalize(machine, slot.from, "invalidSignature");
 }
 
-/** R10: nothing can come of this view any more: it has a TC, so no CC (R8), and it is far behind. */
+/** R10: the votes of this view are of no use any more: it has a TC or a KC, so no CC (R8), and it is far behind. */
 export function isViewOver(machine: Machine, view: View): boolean {
-  return view < machine.view - FUTURE_VIEWS_MAX && machine.certificates.of("timeout", view) !== undefined;
+  return view < machine.view - FUTURE_VIEWS_MAX && machine.certificates.isLost(view);
 }
 
 /** R6: leaves the current view by a certificate. The record of the new view names the certificate, so that the TCs we passed
  *  survive a restart. */
 export function enterView(
   machine: Machine,
-  entry: { readonly view: View; readonly by: "QC" | "TC" | "CC"; readonly certificate: Certificate },
+  entry: { readonly view: View; readonly by: "QC" | "TC" | "CC" | "KC"; readonly certificate: Certificate },
 ): void {
   const { view, by, certificate } = entry;
   machine.view = view;
   machine.admittedBy = certificate;
   machine.shouldTimeOut = false;
+  machine.keeping = undefined;
   machine.building = undefined;
   machine.timeoutsAsked = undefined;
   machine.bestParent = undefined;
   machine.votes.forgetWhere((old) => isViewOver(machine, old));
   machine.seen.prune(View.of(Math.max(0, view - SEEN_VIEWS_MAX)));
-  machine.pacemaker.enterView({ nowMs: machine.nowMs, isLost: by === "TC" });
+  machine.pacemaker.enterView({ nowMs: machine.nowMs, isLost: by === "TC" || by === "KC", isProposalDue: by === "KC" });
   persist(machine, view, { admittedBy: certificate });
   emit(machine, { type: "enteredView", view, by, leader: leaderOfView(machine) });
   if (machine.tree.ofView(view).length > 0) machine.pacemaker.noteProposal(machine.nowMs);
 }
 
-/** The block that a proposal of the current view should extend: the highest certified one whose chain of TCs is complete. */
+/** The block that a proposal of the current view should extend: the highest certified one whose chain of TCs is complete.
+ *  FF8: a view with both a KC and a TC is skipped if it can be, so that its leader is paused. */
 export function bestParentOf(machine: Machine): BestParent {
   machine.bestParent ??= findBestParent(machine);
   return machine.bestParent;
@@ -183,19 +194,22 @@ export function bestParentOf(machine: Machine): BestParent {
 
 function findBestParent(machine: Machine): BestParent {
   const { certificates, tree, view } = machine;
+  let kept: BestParent | undefined;
   let fallback: BestParent | undefined;
   for (const quorum of certificates.quorums()) {
     const facts = tree.facts(quorum.ballot.blockHash);
     if (facts === undefined || tree.get(facts.blockHash)?.body === "invalid") continue;
     const missingTimeout = certificates.firstMissingTimeout({ parentView: facts.view, view });
-    if (missingTimeout === undefined) return { facts, quorum, missingTimeout };
-    fallback ??= { facts, quorum, missingTimeout };
+    const parent = { facts, quorum, missingTimeout };
+    if (missingTimeout !== undefined) fallback ??= parent;
+    else if (quorum.ballot.kind === "keep" && certificates.of("timeout", facts.view) !== undefined) kept ??= parent;
+    else return parent;
   }
   const { root } = tree;
   const missingTimeout = certificates.firstMissingTimeout({ parentView: root.view, view });
   const overRoot = { facts: root, quorum: undefined, missingTimeout };
   if (root.view === machine.start.view && missingTimeout === undefined) return overRoot;
-  return fallback ?? overRoot;
+  return kept ?? fallback ?? overRoot;
 }
 
 /** Leader of the current view under our best parent. A proposal is validated against its own parent instead. */

@@ -20,7 +20,8 @@ const PROPOSAL_DELTAS = 2;
 const VIEW_DELTAS = 3;
 
 export interface Pacemaker {
-  enterView(entry: { readonly nowMs: number; readonly isLost: boolean }): void;
+  /** `isProposalDue`: also without work, since only a child can make a kept block final (FF8). */
+  enterView(entry: { readonly nowMs: number; readonly isLost: boolean; readonly isProposalDue?: boolean }): void;
   setWork(isAvailable: boolean, nowMs: number): void;
   /** The first proposal of the view has arrived. */
   noteProposal(nowMs: number): void;
@@ -66,6 +67,7 @@ class Clockwork implements Pacemaker {
   #sentAtMs = 0;
   #workSinceMs: number | undefined;
   #unfinalHeights = 0;
+  #isProposalDue = false;
   /** When the proposal was due or seen, whichever was first; fixed once it is seen. */
   #proposedAtMs: number | undefined;
 
@@ -75,13 +77,14 @@ class Clockwork implements Pacemaker {
     this.deltaMs = deltaMsOf(NO_ESTIMATE, config);
   }
 
-  enterView({ nowMs, isLost }: Parameters<Pacemaker["enterView"]>[0]): void {
+  enterView({ nowMs, isLost, isProposalDue = false }: Parameters<Pacemaker["enterView"]>[0]): void {
     const config = this.#config;
     this.consecutiveTimeouts = isLost ? this.consecutiveTimeouts + 1 : 0;
     this.deltaMs = backedOffDeltaMs(deltaMsOf(this.#estimate, config), this.consecutiveTimeouts, config);
     this.enteredAtMs = nowMs;
     this.#proposeDelayMs = config.proposeDelayMs;
     this.#proposedAtMs = undefined;
+    this.#isProposalDue = isProposalDue;
     this.#resendRounds = 0;
   }
 
@@ -124,6 +127,7 @@ class Clockwork implements Pacemaker {
    *  is overdue, so there is no wait. */
   get proposalDueMs(): number {
     if (this.#proposedAtMs !== undefined) return this.#proposedAtMs;
+    if (this.#isProposalDue) return this.enteredAtMs;
     const heartbeatAtMs = Math.max(this.enteredAtMs, this.#progressAtMs + pacedHeartbeatMs(this.#unfinalHeights, this.#config));
     if (this.#workSinceMs === undefined) return heartbeatAtMs;
     return Math.min(heartbeatAtMs, Math.max(this.enteredAtMs + this.#proposeDelayMs, this.#workSinceMs));

@@ -57,6 +57,21 @@ export function onFetchedBlock(machine: Machine, from: Sender, proposal: Proposa
   if (header.view > finalViewOf(machine)) insertBlock(machine, { blockHash, proposal: isJustified ? proposal : bare(proposal), from });
 }
 
+/** FF7: handles a block that we requested because a fast vote names it. It passes the checks of a proposal, but may be its proposer's
+ *  second one. We have given the view up, so it gets no vote. */
+export function onVotedBlock(machine: Machine, from: Sender, proposal: Proposal): void {
+  const { header } = proposal;
+  const blockHash = hashHeader(header);
+  if (header.view !== machine.view || machine.keeping?.asked.has(blockHash) !== true || machine.tree.get(blockHash) !== undefined) return;
+  if (!isHeaderSigned(proposal, machine.options) || faultOfProposal(machine, proposal) !== undefined) return;
+  if (header.proposer === machine.self && isForeign(machine, from, { blockHash, header })) return;
+  if (!absorbJustification(machine, from, proposal)) return;
+  const first = machine.seen.get(header.view, header.proposer);
+  if (first === undefined) remember(machine, proposal, blockHash);
+  else if (first.blockHash !== blockHash) onSecondProposal(machine, from, { seen: first, proposal });
+  insertBlock(machine, { blockHash, proposal, from });
+}
+
 /** Also stores the parent's certificate, which may be useful by itself. */
 function isParentCertified(machine: Machine, { parentCertificate }: Proposal): boolean {
   if (parentCertificate === undefined) return true;
@@ -114,7 +129,14 @@ export function insertBlock(machine: Machine, arrived: Arrived): void {
   const parent = machine.tree.facts(header.parentHash);
   const isCertified = machine.wanted.has(arrived.blockHash);
   const proposal = withHeldCertificates(machine, arrived.proposal);
-  const block: TreeBlock = { ...arrived, proposal, body: arrived.body ?? "waiting", isConnected: parent !== undefined, isCertified };
+  const block: TreeBlock = {
+    ...arrived,
+    proposal,
+    heldSinceMs: machine.nowMs,
+    body: arrived.body ?? "waiting",
+    isConnected: parent !== undefined,
+    isCertified,
+  };
   if (parent !== undefined && !isSoundUnder(machine, block, parent)) return;
   if (!makeRoom(machine, block)) return;
   machine.tree.insert(block);
@@ -131,8 +153,7 @@ export function insertBlock(machine: Machine, arrived: Arrived): void {
 function withHeldCertificates(machine: Machine, proposal: Proposal): Proposal {
   const held = (certificate: Certificate): Certificate => {
     const { kind, view, blockHash } = certificate.ballot;
-    const known = machine.certificates.of(kind, view);
-    return known?.ballot.blockHash === blockHash ? known : certificate;
+    return (kind === "timeout" ? machine.certificates.of(kind, view) : machine.certificates.ofBlock(view, blockHash)) ?? certificate;
   };
   const { parentCertificate, timeoutCertificates } = proposal;
   return {
@@ -166,7 +187,7 @@ function connect(machine: Machine, block: TreeBlock): void {
     emit(machine, { type: "checkBody", blockHash, proposal, from });
   }
   const { view } = proposal.header;
-  if (machine.certificates.of("vote", view)?.ballot.blockHash === blockHash) emit(machine, { type: "certified", blockHash, view });
+  if (machine.certificates.ofBlock(view, blockHash) !== undefined) emit(machine, { type: "certified", blockHash, view });
 }
 
 /** R2 against the parent: height, time, executed height, and the leader of the view under that parent. A quorum has already checked the
@@ -184,7 +205,7 @@ function isSoundUnder(machine: Machine, block: TreeBlock, parent: ParentFacts): 
 /** Is the proposer, under a known parent, not the leader of the view? A certified block's leader was checked by a quorum. */
 function isByAnother(machine: Machine, header: BlockHeader, blockHash: BlockHash): boolean {
   const parent = machine.tree.facts(header.parentHash);
-  if (parent === undefined || machine.certificates.of("vote", header.view)?.ballot.blockHash === blockHash) return false;
+  if (parent === undefined || machine.certificates.ofBlock(header.view, blockHash) !== undefined) return false;
   return leaderUnder(machine, parent, header.view) !== header.proposer;
 }
 
@@ -256,7 +277,7 @@ function isFromProposer(from: Sender, header: BlockHeader): boolean {
 }
 
 /** R10: at the bound, evicts the oldest uncertified block of a finished view. An uncertified orphan may only evict other orphans. Any
- *  other block is always accepted, since a view leaves at most one certified block. */
+ *  other block is always accepted, since a view has at most one per proposer and one per fast vote. */
 function makeRoom(machine: Machine, arriving: TreeBlock): boolean {
   const { tree } = machine;
   const isIdle = ({ isConnected, isCertified }: TreeBlock): boolean => !isConnected && !isCertified;
@@ -267,7 +288,7 @@ function makeRoom(machine: Machine, arriving: TreeBlock): boolean {
   for (const block of isOrphanTooMany ? orphans : tree.doubtful()) {
     const { view } = block.proposal.header;
     // Marks certified blocks so that the next search skips them.
-    if (machine.certificates.of("vote", view)?.ballot.blockHash === block.blockHash) tree.certify(block);
+    if (machine.certificates.ofBlock(view, block.blockHash) !== undefined) tree.certify(block);
     else if (view < machine.view && (victim === undefined || view < victim.proposal.header.view)) victim = block;
   }
   if (victim === undefined) return !isOrphanTooMany;

@@ -5,6 +5,7 @@ import { assert } from "../types/assert.ts";
 import { type BlockHash, type Epoch, type View, ZERO_HASH } from "../types/ids.ts";
 import { emptySafetyRecord, type SafetyRecord } from "../types/votes/safety_record.ts";
 import type { Ballot } from "../types/votes/vote.ts";
+import { voteOf } from "./safety_rules.ts";
 
 export interface Records {
   /** The record of a view above the last final one; empty when nothing happened there. */
@@ -49,10 +50,14 @@ export function createRecords(options: {
       const record = get(ballot.view);
       switch (ballot.kind) {
         case "vote":
-          return record.votedHash === ballot.blockHash && record.votedHeight === ballot.height;
+        case "fastVote":
+          return voteOf(record).kind === ballot.kind && record.votedHash === ballot.blockHash && record.votedHeight === ballot.height;
         case "commit":
           return record.committedHash === ballot.blockHash && record.committedHeight === ballot.height;
         case "timeout":
+          return record.hasTimedOut && !record.isVoteFast;
+        case "keep":
+          // FF10: keeps are not recorded one by one, since no two of them conflict.
           return record.hasTimedOut;
       }
     },
@@ -73,6 +78,7 @@ function merge(left: SafetyRecord, right: SafetyRecord): SafetyRecord {
     proposedHash: mergeHash(left.proposedHash, right.proposedHash, "R9: a record never changes: one proposal per view"),
     votedHash,
     votedHeight: left.votedHash === ZERO_HASH ? right.votedHeight : left.votedHeight,
+    ...((left.isVoteFast ?? right.isVoteFast) && { isVoteFast: true }),
     committedHash,
     committedHeight: left.committedHash === ZERO_HASH ? right.committedHeight : left.committedHeight,
     hasTimedOut: left.hasTimedOut || right.hasTimedOut,

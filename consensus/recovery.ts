@@ -7,6 +7,7 @@ import { assert } from "../types/assert.ts";
 import { createBoundedMap } from "../types/collections/bounded_map.ts";
 import { type BlockHash, Height, MonotonicMs, TimestampMs, type ValidatorIndex, View } from "../types/ids.ts";
 import { VALIDATORS_MAX } from "../types/limits.ts";
+import { isParentKind } from "../types/votes/fast_finality.ts";
 import type { SafetyRecord } from "../types/votes/safety_record.ts";
 import type { Certificate } from "../types/votes/vote.ts";
 import { createBlockTree, type ParentFacts } from "./block_tree.ts";
@@ -34,10 +35,8 @@ export function createMachine(options: ConsensusOptions): Machine {
   assert(validators.set.epoch === domain.epoch, "R13: the validator set is of the signing epoch");
   assert(self === undefined || self < count, "we are a member of the set, or an observer");
   const records = createRecords({ epoch: domain.epoch, finalView: finalHead.view, recovered: recovered.records });
-  const certificates = recoverCertificates(records.all(), finalHead.view, finalHead.blockHash);
-  // The CC may be of a later block whose body was still missing: it is acted on again.
+  const certificates = recoverCertificates(records.all(), options);
   const { finalCertificate } = recovered;
-  if (finalCertificate !== undefined && finalCertificate.ballot.view > finalHead.view) certificates.add(finalCertificate);
   const view = recoverView(records.all(), finalHead.view);
   const held = heldCertificates(certificates, finalCertificate);
   const lastSigned = new Map<ValidatorIndex, Certificate>();
@@ -80,6 +79,7 @@ export function createMachine(options: ConsensusOptions): Machine {
     stop: recovered.stop ?? foreign,
     resumption: options.resumesSigning === true ? { aboveView: undefined } : undefined,
     shouldTimeOut: false,
+    keeping: undefined,
     building: undefined,
     timeoutsAsked: undefined,
     behindView: View.ZERO,
@@ -132,10 +132,12 @@ function recoverBlocks(machine: Machine): void {
 }
 
 /** The records were checked when they were written, and carry a checksum: their certificates need no second verification. */
-function recoverCertificates(records: readonly SafetyRecord[], finalView: View, finalHash: BlockHash): Certificates {
-  const certificates = createCertificates();
-  for (const { admittedBy } of records)
-    if (admittedBy !== undefined && isOfUse(admittedBy, finalView, finalHash)) certificates.add(admittedBy);
+function recoverCertificates(records: readonly SafetyRecord[], { validators, recovered }: ConsensusOptions): Certificates {
+  const { finalHead, finalCertificate } = recovered;
+  const certificates = createCertificates(validators, finalHead.view);
+  // The final certificate may be of a later block whose body was still missing, and is then acted on again. An FC is also a QC (FF3).
+  for (const certificate of [...records.map(({ admittedBy }) => admittedBy), finalCertificate])
+    if (certificate !== undefined && isOfUse(certificate, finalHead.view, finalHead.blockHash)) certificates.add(certificate);
   return certificates;
 }
 
@@ -147,7 +149,7 @@ function heldCertificates(certificates: Certificates, finalCertificate: Certific
 }
 
 function isOfUse({ ballot }: Certificate, finalView: View, finalHash: BlockHash): boolean {
-  return ballot.view > finalView || (ballot.kind === "vote" && ballot.view === finalView && ballot.blockHash === finalHash);
+  return ballot.view > finalView || (isParentKind(ballot.kind) && ballot.view === finalView && ballot.blockHash === finalHash);
 }
 
 /** The highest view on record, whatever order the records came in. Every entry into a view left one. */

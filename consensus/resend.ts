@@ -3,9 +3,10 @@
 
 import { type View, ZERO_HASH } from "../types/ids.ts";
 import type { SafetyRecord } from "../types/votes/safety_record.ts";
-import { type Certificate, timeoutBallot } from "../types/votes/vote.ts";
+import type { Certificate } from "../types/votes/vote.ts";
 import { seekAncestry } from "./finality.ts";
 import { canSign, emit, finalViewOf, isFar, type Machine, wantBlock } from "./machine.ts";
+import { ballotOnGivingUp, voteOf } from "./safety_rules.ts";
 
 /** Of the commit votes without a CC, the newest are repeated: a CC of any later block covers the older ones. */
 export const RESENT_COMMITS_MAX = 4;
@@ -36,11 +37,9 @@ export function castAgain(machine: Machine): void {
   const { epoch, view } = machine;
   const record = machine.records.get(view);
   if (!record.hasTimedOut) proposeAgain(machine, record);
-  if (record.votedHash !== ZERO_HASH) {
-    const ballot = { kind: "vote", epoch, view, height: record.votedHeight, blockHash: record.votedHash } as const;
-    emit(machine, { type: "castVote", ballot, isResend: true });
-  }
-  if (record.hasTimedOut) emit(machine, { type: "castVote", ballot: timeoutBallot(epoch, view), isResend: true });
+  if (record.votedHash !== ZERO_HASH) emit(machine, { type: "castVote", ballot: voteOf(record), isResend: true });
+  if (record.hasTimedOut) emit(machine, { type: "castVote", ballot: ballotOnGivingUp(record), isResend: true });
+  for (const ballot of machine.keeping?.kept.values() ?? []) emit(machine, { type: "castVote", ballot, isResend: true });
   for (const committed of unansweredCommits(machine)) {
     const { committedHash: blockHash, committedHeight: height } = committed;
     const ballot = { kind: "commit", epoch, view: committed.view, height, blockHash } as const;

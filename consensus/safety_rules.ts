@@ -1,10 +1,12 @@
 /** Safety rules: may this validator sign? Pure: no clock, network, key or storage; the caller records before it sends (R9).
  *  R1 one proposal per view. R2 one vote per view, in the current view only. R4 no commit vote after a timeout or for another
  *  block. R5 no timeout after a commit vote. R8 is R4 and R5 together: never CommitVote(v) and Timeout(v).
+ *  FF4 no timeout after a fast vote. FF6 a keep only after giving up, and for another block only when that of our fast vote is beaten.
  *  R9 nothing at or below the last final view, where records may be gone already. */
 
 import { type BlockHash, type View, ZERO_HASH } from "../types/ids.ts";
 import type { SafetyRecord } from "../types/votes/safety_record.ts";
+import { type Ballot, timeoutBallot } from "../types/votes/vote.ts";
 
 export type SigningRefusal =
   | "viewIsFinal"
@@ -13,7 +15,9 @@ export type SigningRefusal =
   | "alreadyVoted"
   | "votedForAnother"
   | "alreadyCommitted"
-  | "hasTimedOut";
+  | "hasTimedOut"
+  | "notTimedOut"
+  | "notBeaten";
 
 export type SigningVerdict = { readonly ok: true } | { readonly ok: false; readonly reason: SigningRefusal };
 
@@ -34,7 +38,7 @@ export function validatePropose({ record, currentView, finalView }: SigningState
   return GRANTED;
 }
 
-/** R2: in the current view, once, and not after Timeout of it. */
+/** R2, FF2: in the current view, one vote of either kind, and none after giving the view up. */
 export function validateVote({ record, currentView, finalView }: SigningState): SigningVerdict {
   if (record.view <= finalView) return refuse("viewIsFinal");
   if (record.view !== currentView) return refuse("notCurrentView");
@@ -44,7 +48,7 @@ export function validateVote({ record, currentView, finalView }: SigningState): 
   return GRANTED;
 }
 
-/** R4: at any time after QC(view, blockHash), unless we timed out in that view or voted for another block of it. */
+/** R4, FF9: at any time after QC(view, blockHash), unless we gave that view up or voted for another block of it. */
 export function validateCommit({ record, finalView }: SigningState, blockHash: BlockHash): SigningVerdict {
   if (record.view <= finalView) return refuse("viewIsFinal");
   if (record.hasTimedOut) return refuse("hasTimedOut");
@@ -53,7 +57,7 @@ export function validateCommit({ record, finalView }: SigningState, blockHash: B
   return GRANTED;
 }
 
-/** R5: in the current view only (so never after its QC moved us on), never after CommitVote of it; allowed after Vote. */
+/** R5: may we give the view up? Only the current one (so never after its QC moved us on), never after CommitVote; allowed after a vote. */
 export function validateTimeout({ record, currentView, finalView }: SigningState): SigningVerdict {
   if (record.view <= finalView) return refuse("viewIsFinal");
   if (record.view !== currentView) return refuse("notCurrentView");
@@ -61,6 +65,31 @@ export function validateTimeout({ record, currentView, finalView }: SigningState
   if (record.hasTimedOut) return refuse("hasTimedOut");
   return GRANTED;
 }
+
+/** FF4: what we sign when we give the view up. A fast vote may be part of an FC, so its view must not be skipped. */
+export function ballotOnGivingUp(record: SafetyRecord): Ballot {
+  const fastVote = fastVoteOf(record);
+  return fastVote === undefined ? timeoutBallot(record.epoch, record.view) : { ...fastVote, kind: "keep" };
+}
+
+/** FF6: in the current view, after giving it up. `isOwnBeaten`: the block of our fast vote is proven to have no FC (FF5). */
+export function validateKeep(
+  { record, currentView, finalView }: SigningState,
+  { blockHash, isOwnBeaten }: { readonly blockHash: BlockHash; readonly isOwnBeaten: boolean },
+): SigningVerdict {
+  if (record.view <= finalView) return refuse("viewIsFinal");
+  if (record.view !== currentView) return refuse("notCurrentView");
+  if (!record.hasTimedOut) return refuse("notTimedOut");
+  if (record.isVoteFast && record.votedHash !== blockHash && !isOwnBeaten) return refuse("notBeaten");
+  return GRANTED;
+}
+
+/** The vote on record, which must exist. */
+export function voteOf({ epoch, view, votedHeight, votedHash, isVoteFast }: SafetyRecord): Ballot {
+  return { kind: isVoteFast ? "fastVote" : "vote", epoch, view, height: votedHeight, blockHash: votedHash };
+}
+
+export const fastVoteOf = (record: SafetyRecord): Ballot | undefined => (record.isVoteFast ? voteOf(record) : undefined);
 
 const GRANTED: SigningVerdict = { ok: true };
 

@@ -6,11 +6,12 @@ import { assert } from "../types/assert.ts";
 import type { BlockHeader, Justification, ProposalContents } from "../types/blocks/block.ts";
 import { Height, TimestampMs, View } from "../types/ids.ts";
 import { INLINE_TIMEOUT_CERTIFICATES_MAX, RANGE_CERTIFICATES_MAX } from "../types/limits.ts";
-import { type Ballot, timeoutBallot } from "../types/votes/vote.ts";
+import type { Ballot } from "../types/votes/vote.ts";
 import type { ParentFacts, TreeBlock } from "./block_tree.ts";
+import { isFastBlock } from "./fast_blocks.ts";
 import { bestParentOf, canSign, emit, finalViewOf, leaderUnder, type Machine, persist } from "./machine.ts";
 import { earlyByMs, rulesOfChild } from "./proposal_check.ts";
-import { type SigningState, validateCommit, validatePropose, validateTimeout, validateVote } from "./safety_rules.ts";
+import { ballotOnGivingUp, type SigningState, validateCommit, validatePropose, validateTimeout, validateVote } from "./safety_rules.ts";
 
 /** The longest wait before a clock that is out of range is checked again. */
 const CLOCK_LOOK_MS_MAX = 1_000;
@@ -36,11 +37,11 @@ export function castCommitVotes(machine: Machine): void {
   }
 }
 
-/** R5: `reason` to leave the current view was seen by the caller; the rules decide whether we may. */
+/** R5, FF4: the caller has a reason to give the current view up; the rules decide whether we may, and with which ballot. */
 export function castTimeout(machine: Machine): void {
   if (!canSign(machine) || !validateTimeout(signingState(machine, machine.view)).ok) return;
   persist(machine, machine.view, { hasTimedOut: true });
-  cast(machine, timeoutBallot(machine.epoch, machine.view));
+  cast(machine, ballotOnGivingUp(machine.records.get(machine.view)));
 }
 
 /** R2: the first valid proposal of the current view, once its body is held and valid and every skipped view has its TC.
@@ -59,8 +60,15 @@ export function castVoteForProposal(machine: Machine): number | undefined {
   const earlyMs = earlyByMs(header, parentOf(machine, block), machine.wallMs);
   if (earlyMs > 0) return lookAgainMs(machine, earlyMs);
   if (isRaiseRefused(machine, block)) return undefined;
-  persist(machine, header.view, { votedHash: block.blockHash, votedHeight: header.height });
-  cast(machine, { kind: "vote", epoch: machine.epoch, view: header.view, height: header.height, blockHash: block.blockHash });
+  const isFast = isFastBlock(machine, header, parentOf(machine, block));
+  persist(machine, header.view, { votedHash: block.blockHash, votedHeight: header.height, ...(isFast && { isVoteFast: true }) });
+  cast(machine, {
+    kind: isFast ? "fastVote" : "vote",
+    epoch: machine.epoch,
+    view: header.view,
+    height: header.height,
+    blockHash: block.blockHash,
+  });
   return undefined;
 }
 
@@ -143,7 +151,7 @@ export function onBuilt(
   emit(machine, { type: "castProposal", header, blockHash, justification, transactionHashes, lists, bid });
 }
 
-/** R1: the parent's QC, and the newest TCs of the skipped views inline. */
+/** R1: the parent's QC or KC, and the newest TCs of the skipped views inline. */
 function justificationOf(machine: Machine, header: BlockHeader): Justification {
   const { certificates, start } = machine;
   const firstInline = Math.max(header.parentView + 1, header.view - INLINE_TIMEOUT_CERTIFICATES_MAX);
@@ -153,7 +161,7 @@ function justificationOf(machine: Machine, header: BlockHeader): Justification {
     countMax: INLINE_TIMEOUT_CERTIFICATES_MAX,
   });
   assert(timeoutCertificates.length === header.view - firstInline, "R1: a TC is held for every skipped view");
-  const parentCertificate = header.parentView === start.view ? undefined : certificates.of("vote", header.parentView);
+  const parentCertificate = header.parentView === start.view ? undefined : certificates.ofBlock(header.parentView, header.parentHash);
   assert(header.parentView === start.view || parentCertificate?.ballot.blockHash === header.parentHash, "R1: the parent's QC is held");
   return { parentCertificate, timeoutCertificates };
 }
@@ -168,11 +176,11 @@ export function askForTimeouts(machine: Machine, fromView: View, lastView: View)
   emit(machine, { type: "fetchTimeoutCertificates", fromView, toView });
 }
 
-function cast(machine: Machine, ballot: Ballot): void {
+export function cast(machine: Machine, ballot: Ballot): void {
   machine.pacemaker.noteSent(machine.nowMs);
   emit(machine, { type: "castVote", ballot, isResend: false });
 }
 
-function signingState(machine: Machine, view: View): SigningState {
+export function signingState(machine: Machine, view: View): SigningState {
   return { record: machine.records.get(view), currentView: machine.view, finalView: finalViewOf(machine) };
 }

@@ -37,15 +37,21 @@ export function statusOf(machine: Machine): ConsensusStatus {
 /** SP14: the last final block, proven or not. */
 const lastFinalOf = ({ unproven, tree }: Machine) => unproven.at(-1) ?? tree.root;
 
-/** In the current view a vote or, once we gave it up, a timeout; between views the commit votes of the last certified one. */
+/** In the current view a vote or, once we gave it up, a timeout or keep; between views the commit votes of the last certified one. */
 function awaitedVotes(machine: Machine, first: ConsensusStatus["waitingFor"]): AwaitedVotes | undefined {
   if (first !== "votes" && first !== "timeouts") return undefined;
   const certifiedView = machine.certificates.highestQuorum?.ballot.view;
   const isBetween = first === "votes" && machine.tree.ofView(machine.view).length === 0 && certifiedView !== undefined;
   const view = isBetween ? certifiedView : machine.view;
-  const kind = first === "timeouts" ? "timeout" : isBetween ? "commit" : "vote";
+  const kind = isBetween ? "commit" : awaitedKindOf(machine);
   const all = machine.options.validators.set.validators.map((_, index) => ValidatorIndex.of(index));
   return { kind, view, from: all.filter((validator) => machine.votes.slot(kind, view, validator) !== undefined) };
+}
+
+function awaitedKindOf({ records, view, keeping }: Machine): AwaitedVotes["kind"] {
+  const { hasTimedOut, isVoteFast } = records.get(view);
+  if (!hasTimedOut) return isVoteFast ? "fastVote" : "vote";
+  return isVoteFast || (keeping?.kept.size ?? 0) > 0 ? "keep" : "timeout";
 }
 
 function waiting(machine: Machine, first: ConsensusStatus["waitingFor"]): Pick<ConsensusStatus, "waitingFor" | "awaitedTimeMs"> {

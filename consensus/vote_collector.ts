@@ -1,5 +1,5 @@
-/** Votes, commit votes and timeouts on their way to a certificate.
- *  R10: one slot per (validator, view, kind). R11: votes wait unverified under their authenticated sender and are verified
+/** Ballots on their way to a certificate. R10: one slot per (validator, view, kind); FF12: for keeps, one per block.
+ *  R11: votes wait unverified under their authenticated sender and are verified
  *  once, as an aggregate, at quorum; when that fails, bisection finds the bad ones, which are dropped and blamed, and the
  *  aggregate is made anew from the rest. R3: a quorum is counted by weight. Never decides which views are kept. */
 
@@ -8,14 +8,14 @@ import type { ValidatorIndex, View } from "../types/ids.ts";
 import type { Sender } from "../types/sender.ts";
 import { ballotSigningBytes } from "../types/votes/signing.ts";
 import { isQuorum, Signers } from "../types/votes/validator_set.ts";
-import type { Ballot, Certificate, SignedVote, VoteKind } from "../types/votes/vote.ts";
+import { type Ballot, type Certificate, type SignedVote, VOTE_KINDS, type VoteKind } from "../types/votes/vote.ts";
 import type { Writable } from "../types/writable.ts";
 import type { CertificateContext } from "./certificate_check.ts";
 
 /** A vote in its slot, with its sender. */
 export interface Slot {
   readonly vote: SignedVote;
-  readonly from: Sender;
+  from: Sender;
   /** Whether this one signature was verified by itself (or is our own). */
   isVerified: boolean;
 }
@@ -28,7 +28,14 @@ export interface Certified {
 }
 
 export interface VoteCollector {
+  /** Of several keeps, any one. */
   slot(kind: VoteKind, view: View, validator: ValidatorIndex): Slot | undefined;
+  /** What fills the slot that this vote would take. */
+  slotOf(vote: SignedVote): Slot | undefined;
+  slotsFor(ballot: Ballot): readonly Slot[];
+  slotsIn(view: View): readonly Slot[];
+  /** One for each block that has had a vote of this kind. */
+  ballots(kind: VoteKind, view: View): readonly Ballot[];
   /** What is held of one validator, the newest `countMax` of each kind. */
   of(validator: ValidatorIndex, countMax: number): readonly SignedVote[];
   /** Fills an empty slot. */
@@ -55,17 +62,10 @@ interface Tally {
   weight: number;
 }
 
-interface KindSlots {
-  readonly slots: Map<ValidatorIndex, Slot>;
-  /** One tally, unless validators vote for different blocks. */
-  readonly tallies: Tally[];
-}
-
-type ViewSlots = Readonly<Record<VoteKind, KindSlots>>;
-
 export function createVoteCollector(context: CertificateContext): VoteCollector {
   const { domain, validators, bls } = context;
-  const views = new Map<View, ViewSlots>();
+  /** One tally for each kind, unless validators vote for different blocks. */
+  const views = new Map<View, Tally[]>();
 
   const weightOf = (validator: ValidatorIndex): number => validators.set.validators[validator]?.weight ?? 0;
   const publicKeyOf = (validator: ValidatorIndex): Uint8Array => {
@@ -73,19 +73,13 @@ export function createVoteCollector(context: CertificateContext): VoteCollector 
     assert(known !== undefined, "a vote in a slot is by a member of the set");
     return known.blsPublicKey;
   };
-  const tallyOf = (ballot: Ballot): Tally | undefined =>
-    views.get(ballot.view)?.[ballot.kind].tallies.find((tally) => isOfSameBlock(tally.ballot, ballot));
-
-  function openView(view: View): ViewSlots {
-    const empty = (): KindSlots => ({ slots: new Map(), tallies: [] });
-    const kinds = { vote: empty(), commit: empty(), timeout: empty() };
-    views.set(view, kinds);
-    return kinds;
-  }
+  const talliesIn = (view: View): readonly Tally[] => views.get(view) ?? [];
+  const tallyOf = (ballot: Ballot): Tally | undefined => talliesIn(ballot.view).find((tally) => isSameInView(tally.ballot, ballot));
+  const slotsFor = (ballot: Ballot): readonly Slot[] => [...(tallyOf(ballot)?.slots.values() ?? [])];
 
   function openTally(ballot: Ballot): Tally {
     const tally = { ballot, slots: new Map(), weight: 0 };
-    views.get(ballot.view)?.[ballot.kind].tallies.push(tally);
+    views.set(ballot.view, [...talliesIn(ballot.view), tally]);
     return tally;
   }
 
@@ -96,12 +90,10 @@ export function createVoteCollector(context: CertificateContext): VoteCollector 
     tally.slots.delete(validator);
     collector.count--;
     tally.weight -= weightOf(validator);
-    views.get(ballot.view)?.[ballot.kind].slots.delete(validator);
   }
 
   function forget(view: View): void {
-    const kinds = views.get(view);
-    if (kinds !== undefined) collector.count -= kinds.vote.slots.size + kinds.commit.slots.size + kinds.timeout.slots.size;
+    for (const { slots } of talliesIn(view)) collector.count -= slots.size;
     views.delete(view);
   }
 
@@ -132,7 +124,7 @@ export function createVoteCollector(context: CertificateContext): VoteCollector 
     const message = ballotSigningBytes(domain, ballot);
     const bad: Slot[] = [];
     while (hasQuorum(ballot)) {
-      const slots = [...(tallyOf(ballot)?.slots.values() ?? [])];
+      const slots = slotsFor(ballot);
       const signatures = slots.map(({ vote }) => vote.signature);
       const publicKeys = slots.map(({ vote }) => publicKeyOf(vote.validator));
       const isTrusted = slots.every(({ isVerified }) => isVerified);
@@ -156,19 +148,25 @@ export function createVoteCollector(context: CertificateContext): VoteCollector 
 
   const collector: Writable<VoteCollector> = {
     count: 0,
-    slot: (kind, view, validator) => views.get(view)?.[kind].slots.get(validator),
+    slot(kind, view, validator) {
+      const tally = talliesIn(view).find(({ ballot, slots }) => ballot.kind === kind && slots.has(validator));
+      return tally?.slots.get(validator);
+    },
+    slotOf: ({ ballot, validator }) =>
+      ballot.kind === "keep" ? tallyOf(ballot)?.slots.get(validator) : collector.slot(ballot.kind, ballot.view, validator),
+    slotsFor,
+    slotsIn: (view) => talliesIn(view).flatMap(({ slots }) => [...slots.values()]),
+    ballots: (kind, view) => talliesIn(view).flatMap(({ ballot }) => (ballot.kind === kind ? ballot : [])),
     of(validator, countMax) {
       const newestFirst = [...views.keys()].sort((left, right) => right - left);
       return VOTE_KINDS.flatMap((kind) => {
-        const held = newestFirst.flatMap((view) => views.get(view)?.[kind].slots.get(validator)?.vote ?? []);
+        const held = newestFirst.flatMap((view) => collector.slot(kind, view, validator)?.vote ?? []);
         return held.slice(0, countMax);
       });
     },
     put(slot) {
       const { ballot, validator } = slot.vote;
-      const { slots } = (views.get(ballot.view) ?? openView(ballot.view))[ballot.kind];
-      assert(!slots.has(validator), "R10: a slot is filled once");
-      slots.set(validator, slot);
+      assert(collector.slotOf(slot.vote) === undefined, "R10: a slot is filled once");
       collector.count++;
       const tally = tallyOf(ballot) ?? openTally(ballot);
       tally.slots.set(validator, slot);
@@ -176,7 +174,7 @@ export function createVoteCollector(context: CertificateContext): VoteCollector 
     },
     drop,
     hasQuorum,
-    isVerified: (ballot) => [...(tallyOf(ballot)?.slots.values() ?? [])].every((slot) => slot.isVerified),
+    isVerified: (ballot) => slotsFor(ballot).every((slot) => slot.isVerified),
     certify,
     verify,
     forgetWhere(isOver) {
@@ -189,9 +187,6 @@ export function createVoteCollector(context: CertificateContext): VoteCollector 
   return collector;
 }
 
-const VOTE_KINDS: readonly VoteKind[] = ["vote", "commit", "timeout"];
-
-/** Two ballots of one kind and view are the same iff they name the same block. */
-function isOfSameBlock(left: Ballot, right: Ballot): boolean {
-  return left.kind === "timeout" || (left.height === right.height && left.blockHash === right.blockHash);
+function isSameInView(left: Ballot, right: Ballot): boolean {
+  return left.kind === right.kind && left.height === right.height && left.blockHash === right.blockHash;
 }

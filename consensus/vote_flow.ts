@@ -6,7 +6,8 @@ import { areVotesConflicting } from "../crypto/evidence.ts";
 import { Height, ZERO_HASH } from "../types/ids.ts";
 import { FUTURE_VIEWS_MAX } from "../types/limits.ts";
 import type { Sender } from "../types/sender.ts";
-import type { Ballot, SignedVote } from "../types/votes/vote.ts";
+import { Signers } from "../types/votes/validator_set.ts";
+import { type Ballot, type SignedVote, VOTE_KINDS } from "../types/votes/vote.ts";
 import { certifyVotes } from "./certificate_flow.ts";
 import { postponeCheck } from "./link_finality.ts";
 import { accuse, blame, emit, finalViewOf, isViewOver, leaderOfView, type Machine, penalize } from "./machine.ts";
@@ -21,20 +22,42 @@ export function onVote(machine: Machine, from: Sender, vote: SignedVote): void {
   if (isViewOver(machine, ballot.view)) return;
   if (validator === machine.self && from.type !== "self") return void onOwnVote(machine, from, vote);
   if (isDirect(from, vote)) helpLaggard(machine, vote);
+  // FF12: otherwise a validator could fill our memory with keeps.
+  if (ballot.kind === "keep" && !hasFastVote(machine, ballot)) return;
   const slot = fillSlot(machine, from, vote);
   if (slot === undefined) return;
   machine.lastVoteViews.set(validator, ballot.view);
   considerLeadersTimeout(machine, vote);
   if (isCertificateHeld(machine, ballot) || !machine.votes.hasQuorum(ballot)) return;
+  if (ballot.kind === "fastVote" && !addsCertificate(machine, ballot)) return;
   if (!postponeCheck(machine, ballot)) certifyVotes(machine, ballot);
+}
+
+/** Whether a verified fast vote names the block of this ballot. */
+export function hasFastVote(machine: Machine, ballot: Ballot): boolean {
+  return machine.votes.slotsFor({ ...ballot, kind: "fastVote" }).some((slot) => confirmSlot(machine, slot));
+}
+
+/** Verifies the signature in a slot unless that is done. A wrong one is dropped. */
+export function confirmSlot(machine: Machine, slot: Slot): boolean {
+  if (!slot.isVerified && !verifySlot(machine, slot)) machine.votes.drop(slot);
+  return slot.isVerified;
+}
+
+/** FF3: fast votes are aggregated at a quorum, and again at the weight of an FC. */
+function addsCertificate({ votes, certificates }: Machine, ballot: Ballot): boolean {
+  const signers = Signers.of(votes.slotsFor(ballot).map(({ vote }) => vote.validator));
+  return certificates.compare({ ballot, signers }) === "new";
 }
 
 /** Puts the vote into its slot; undefined when it is dropped. */
 function fillSlot(machine: Machine, from: Sender, vote: SignedVote): Slot | undefined {
   const { ballot, validator } = vote;
   const direct = isDirect(from, vote);
-  const known = machine.votes.slot(ballot.kind, ballot.view, validator);
+  const known = machine.votes.slotOf(vote);
   if (known !== undefined) {
+    // FF7 asks the sender for the block, so a relayer that came first must not hide the voter.
+    if (direct) known.from = from;
     if (!areVotesConflicting(known.vote, vote)) return undefined;
     return resolveConflict(machine, known, { vote, from, isVerified: false });
   }
@@ -52,10 +75,7 @@ function fillSlot(machine: Machine, from: Sender, vote: SignedVote): Slot | unde
  *  counts instead. */
 function resolveConflict(machine: Machine, earlier: Slot, later: Slot): Slot | undefined {
   if (machine.accused.has(later.vote.validator)) return undefined;
-  if (!later.isVerified && !verifySlot(machine, later)) {
-    machine.votes.drop(later);
-    return undefined;
-  }
+  if (!confirmSlot(machine, later)) return undefined;
   earlier.isVerified ||= machine.votes.verify(earlier.vote);
   if (earlier.isVerified) {
     accuse(machine, { type: "doubleVote", first: earlier.vote, second: later.vote });
@@ -64,8 +84,7 @@ function resolveConflict(machine: Machine, earlier: Slot, later: Slot): Slot | u
   }
   machine.votes.drop(earlier);
   blame(machine, earlier);
-  const { kind, view } = later.vote.ballot;
-  if (machine.votes.slot(kind, view, later.vote.validator) === undefined) machine.votes.put(later);
+  if (machine.votes.slotOf(later.vote) === undefined) machine.votes.put(later);
   return later;
 }
 
@@ -76,15 +95,21 @@ function verifySlot(machine: Machine, slot: Slot): boolean {
   return slot.isVerified;
 }
 
-/** R12 across kinds: a commit vote against a timeout of the same view and validator. */
-function oppositeSlot(machine: Machine, { ballot, validator }: SignedVote): Slot | undefined {
-  if (ballot.kind === "vote") return undefined;
-  return machine.votes.slot(ballot.kind === "commit" ? "timeout" : "commit", ballot.view, validator);
+/** R12, FF11: a ballot of another kind by the same validator that contradicts this one. */
+function oppositeSlot(machine: Machine, vote: SignedVote): Slot | undefined {
+  for (const kind of VOTE_KINDS) {
+    const other = machine.votes.slot(kind, vote.ballot.view, vote.validator);
+    if (other !== undefined && areVotesConflicting(other.vote, vote)) return other;
+  }
+  return undefined;
 }
 
+/** True if further votes for this ballot can add nothing. */
 function isCertificateHeld(machine: Machine, ballot: Ballot): boolean {
   if (ballot.view <= finalViewOf(machine)) return true;
-  return machine.certificates.of(ballot.kind, ballot.view)?.ballot.blockHash === ballot.blockHash;
+  const { kind, view, blockHash } = ballot;
+  if (kind === "keep") return machine.certificates.ofBlock(view, blockHash) !== undefined;
+  return machine.certificates.of(kind === "fastVote" ? "commit" : kind, view)?.ballot.blockHash === blockHash;
 }
 
 /** True for a vote that came over a direct link from its own validator. */
@@ -108,16 +133,18 @@ export function onOwnVote(machine: Machine, from: Sender, vote: SignedVote): boo
   return isSigned;
 }
 
+const showsGivingUp = ({ kind }: Ballot): boolean => kind === "timeout" || kind === "keep";
+
 function considerLeadersTimeout(machine: Machine, { ballot, validator }: SignedVote): void {
-  if (ballot.kind !== "timeout" || ballot.view !== machine.view || validator === machine.self) return;
+  if (!showsGivingUp(ballot) || ballot.view !== machine.view || validator === machine.self) return;
   if (validator === leaderOfView(machine)) machine.shouldTimeOut = true;
 }
 
-/** A Timeout of a view that we left by QC or TC shows that its sender lacks that certificate: send it again, but not to the
+/** A timeout or keep of a view that we left shows that its sender lacks our certificate: send it again, but not to the
  *  stragglers of a normal view change, and at most once per repetition interval. */
 function helpLaggard(machine: Machine, { ballot }: SignedVote): void {
   const { pacemaker, admittedBy, nowMs, options } = machine;
-  if (ballot.kind !== "timeout" || ballot.view >= machine.view || admittedBy === undefined) return;
+  if (!showsGivingUp(ballot) || ballot.view >= machine.view || admittedBy === undefined) return;
   const idleSinceMs = Math.max(pacemaker.enteredAtMs, machine.helpedAtMs);
   if (nowMs - idleSinceMs < options.config.resendMs) return;
   machine.helpedAtMs = nowMs;

@@ -1,13 +1,15 @@
-/** Equivocation evidence (R12). Every accusation rests on two individually verified signatures. An honest validator never signs such a
- *  pair, even across crashes (R1, R2, R4, R5 with R9). */
+/** Equivocation evidence (R12, FF11), and proofs that a block is beaten (FF5). Every accusation rests on two individually verified signatures.
+ *  An honest validator never signs such a pair, even across crashes (R1, R2, R4, R5 with R9). */
 
 import { fromHex } from "../types/bytes.ts";
 import type { ValidatorIndex } from "../types/ids.ts";
 import type { BlsSuite, VerifyEd25519 } from "../types/suites.ts";
+import type { BeatenProof } from "../types/votes/beaten_proof.ts";
 import type { Evidence, SignedHeader } from "../types/votes/evidence.ts";
+import { isFinalityKind, isVoteKind, thresholdsOf } from "../types/votes/fast_finality.ts";
 import { ballotSigningBytes, proposalSigningBytes, type SigningDomain } from "../types/votes/signing.ts";
-import type { ValidatorSetContext } from "../types/votes/validator_set.ts";
-import type { SignedVote } from "../types/votes/vote.ts";
+import { Signers, type ValidatorSetContext, weightOfSigners } from "../types/votes/validator_set.ts";
+import type { Ballot, SignedVote } from "../types/votes/vote.ts";
 import { hashHeader } from "./hashes.ts";
 
 export interface EvidenceContext {
@@ -19,10 +21,43 @@ export interface EvidenceContext {
 
 /** Would these two votes prove a fault, assuming that their signatures are valid? */
 export function areVotesConflicting(first: SignedVote, second: SignedVote): boolean {
-  const [left, right] = [first.ballot, second.ballot];
-  if (first.validator !== second.validator || left.epoch !== right.epoch || left.view !== right.view) return false;
-  if (left.kind === right.kind) return left.blockHash !== right.blockHash || left.height !== right.height;
-  return (left.kind === "commit" && right.kind === "timeout") || (left.kind === "timeout" && right.kind === "commit");
+  return first.validator === second.validator && areBallotsConflicting(first.ballot, second.ballot);
+}
+
+/** True if no honest validator signs both. */
+export function areBallotsConflicting(left: Ballot, right: Ballot): boolean {
+  if (left.epoch !== right.epoch || left.view !== right.view) return false;
+  const isOncePerView = (left.kind === "commit" && right.kind === "commit") || (isVoteKind(left.kind) && isVoteKind(right.kind));
+  if (isOncePerView) return left.blockHash !== right.blockHash || left.height !== right.height;
+  return excludes(left, right) || excludes(right, left);
+}
+
+const excludes = ({ kind }: Ballot, other: Ballot): boolean =>
+  (other.kind === "timeout" && isFinalityKind(kind)) || (other.kind === "keep" && kind === "commit");
+
+/** FF5: an honest signer of `ballot` has not signed `fastVote`, and never will. */
+export function isAgainst(ballot: Ballot, fastVote: Ballot): boolean {
+  if (ballot.epoch !== fastVote.epoch || ballot.view !== fastVote.view) return false;
+  return ballot.kind === "timeout" || (ballot.kind === "fastVote" && ballot.blockHash !== fastVote.blockHash);
+}
+
+/** FF5: the proof's signers, each counted once, outweigh the Byzantine validators and those that an FC may lack together. */
+export function hasWeightToBeat({ votes, headers }: BeatenProof, validators: ValidatorSetContext): boolean {
+  const signers = Signers.of([...votes.map(({ validator }) => validator), ...headers.map(({ header }) => header.proposer)]);
+  const { faulty, slack } = thresholdsOf(validators);
+  return weightOfSigners(validators.set, signers) > faulty + slack;
+}
+
+/** Validates a proof using only the validator set. */
+export function isBeatenProofValid(proof: BeatenProof, context: EvidenceContext): boolean {
+  const { ballot, votes, headers } = proof;
+  if (ballot.kind !== "fastVote" || ballot.epoch !== context.domain.epoch) return false;
+  const [beaten, other] = headers;
+  if (beaten !== undefined) {
+    const isOfBallot = hashHeader(beaten.header) === ballot.blockHash && beaten.header.view === ballot.view;
+    if (other === undefined || headers.length > 2 || !isOfBallot || validateProposals(beaten, other, context) === undefined) return false;
+  }
+  return votes.every((vote) => isAgainst(vote.ballot, ballot) && isVoteSigned(vote, context)) && hasWeightToBeat(proof, context.validators);
 }
 
 /** Validates evidence using only the validator set. Returns the offender. */
@@ -33,12 +68,13 @@ export function validateEvidence(evidence: Evidence, context: EvidenceContext): 
 }
 
 function validateVotes(first: SignedVote, second: SignedVote, context: EvidenceContext): ValidatorIndex | undefined {
-  const { domain, validators, bls } = context;
-  const validator = validators.set.validators[first.validator];
-  if (validator === undefined || first.ballot.epoch !== domain.epoch || !areVotesConflicting(first, second)) return undefined;
-  const isSigned = ({ ballot, signature }: SignedVote): boolean =>
-    bls.verify(validator.blsPublicKey, ballotSigningBytes(domain, ballot), signature);
-  return isSigned(first) && isSigned(second) ? first.validator : undefined;
+  if (first.ballot.epoch !== context.domain.epoch || !areVotesConflicting(first, second)) return undefined;
+  return isVoteSigned(first, context) && isVoteSigned(second, context) ? first.validator : undefined;
+}
+
+function isVoteSigned({ ballot, validator, signature }: SignedVote, { domain, validators, bls }: EvidenceContext): boolean {
+  const signer = validators.set.validators[validator];
+  return signer !== undefined && bls.verify(signer.blsPublicKey, ballotSigningBytes(domain, ballot), signature);
 }
 
 function validateProposals(first: SignedHeader, second: SignedHeader, context: EvidenceContext): ValidatorIndex | undefined {

@@ -6,6 +6,7 @@ import type { Block } from "../types/blocks/block.ts";
 import { bytesEqual } from "../types/bytes.ts";
 import { type BlockHash, Height, type StateRoot, ZERO_HASH } from "../types/ids.ts";
 import { KEYGEN_STATE_BYTES_MAX } from "../types/limits.ts";
+import { isFinalityKind } from "../types/votes/fast_finality.ts";
 import type { SafetyRecord } from "../types/votes/safety_record.ts";
 import type { StopChange } from "../types/votes/signing_stop.ts";
 import { invalidCall } from "./errors.ts";
@@ -109,7 +110,7 @@ function checkFinality(
       throw invalidCall(`Final height ${height} does not follow ${previous}.`);
     if (height === Height.ZERO) throw invalidCall("Genesis is final without an entry.");
     if (!fresh.has(blockHash) && !context.isPending(blockHash)) throw invalidCall(`Block ${blockHash} is to be final and is not stored.`);
-    if (certificate.ballot.kind !== "commit") throw invalidCall(`Height ${height} comes with a certificate that is no CC.`);
+    if (!isFinalityKind(certificate.ballot.kind)) throw invalidCall(`Height ${height} comes with a certificate that is no CC.`);
     previous = height;
   }
 }
@@ -142,6 +143,7 @@ function checkRecords(records: readonly SafetyRecord[], context: DurableContext)
       isKept(known.proposedHash, record.proposedHash) &&
       isKept(known.votedHash, record.votedHash) &&
       isKept(known.committedHash, record.committedHash) &&
+      (known.votedHash === ZERO_HASH || known.isVoteFast === record.isVoteFast) &&
       (record.hasTimedOut || !known.hasTimedOut);
     if (!isExtended) throw invalidCall(`The safety record of epoch ${record.epoch}, view ${record.view} would forget what was signed.`);
   }

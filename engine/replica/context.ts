@@ -26,7 +26,12 @@ import type { ReplicaTimer } from "./interface.ts";
 import type { Outbox } from "./outbox.ts";
 import type { Sealing } from "./sealing/sealing.ts";
 
-export type PendingRequest = { readonly request: SyncRequest; readonly blockHash: BlockHash | undefined };
+export interface PendingRequest {
+  readonly request: SyncRequest;
+  readonly blockHash: BlockHash | undefined;
+  /** FF7: the block is not certified, and only this peer was asked for it. */
+  readonly voter?: PeerKey | undefined;
+}
 
 export interface Context {
   /** The current epoch. `config`, `consensus` and the certificate checks belong to it: see `moveTo`. */
@@ -49,7 +54,7 @@ export interface Context {
   readonly blocks: Blocks;
   readonly republisher: Republisher;
   readonly consensus: Consensus;
-  readonly isCertificateValid: (certificate: Certificate) => boolean;
+  readonly isFinalityProven: (certificate: Certificate) => boolean;
   /** Verifies the signature, the parent's certificate and the shape of the justification, none of which the block's hash covers. */
   readonly isJustified: (block: Block) => boolean;
   readonly requests: Map<number, PendingRequest>;
@@ -93,20 +98,17 @@ export function isPassedByClaims({ wallMs, blocks: { syncPeers, finalHeader } }:
 }
 
 /** Sends a request; the response or failure comes back under its id. */
-export function sendRequest(
-  context: Context,
-  query: { readonly request: SyncRequest; readonly candidates: readonly PeerKey[]; readonly blockHash: BlockHash | undefined },
-): void {
+export function sendRequest(context: Context, query: PendingRequest & { readonly candidates: readonly PeerKey[] }): void {
   const requestId = context.nextRequestId++;
-  context.requests.set(requestId, { request: query.request, blockHash: query.blockHash });
+  context.requests.set(requestId, { request: query.request, blockHash: query.blockHash, voter: query.voter });
   const { requestDeadlineMs: deadlineMs } = context.config;
   context.outbox.effects.push({ type: "request", requestId, candidates: query.candidates, request: query.request, deadlineMs });
 }
 
 /** Is such a request under way already? */
-export function isRequested(context: Context, type: SyncRequest["type"], blockHash: BlockHash | undefined): boolean {
+export function isRequested(context: Context, type: SyncRequest["type"], blockHash: BlockHash | undefined, voter?: PeerKey): boolean {
   for (const pending of context.requests.values()) {
-    if (pending.request.type === type && pending.blockHash === blockHash) return true;
+    if (pending.request.type === type && pending.blockHash === blockHash && pending.voter === voter) return true;
   }
   return false;
 }

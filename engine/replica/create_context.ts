@@ -87,7 +87,7 @@ export function createContext(options: ReplicaOptions, feed: (input: ConsensusIn
     isObserver: epochContext.self === undefined,
     consensus: epochContext.consensus,
     epochs,
-    isCertificateValid: (certificate) => context.epochContext.isCertificateValid(certificate),
+    isFinalityProven: (certificate) => context.epochContext.isFinalityProven(certificate),
     isJustified: (block) => context.epochContext.isJustified(block),
     application,
     parse,

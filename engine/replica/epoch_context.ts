@@ -1,10 +1,11 @@
 /** The replica's state for one epoch: the validator set, our index, and the consensus core, which knows only this epoch. The next epoch
  *  replaces all of it (E8); blocks, transactions and peers are kept. */
 
-import { isBlockJustified, isCertificateValid } from "../../consensus/certificate_check.ts";
+import { isBlockJustified, isFinalityProven } from "../../consensus/certificate_check.ts";
 import { createConsensus } from "../../consensus/core.ts";
 import type { EpochStart } from "../../consensus/epoch_start.ts";
 import type { Consensus, RecoveredConsensus } from "../../consensus/interface.ts";
+import type { Application } from "../../types/application.ts";
 import type { Block } from "../../types/blocks/block.ts";
 import type { ValidatorIndex } from "../../types/ids.ts";
 import type { BlsSuite, VerifyEd25519 } from "../../types/suites.ts";
@@ -25,7 +26,7 @@ export interface EpochMembership {
 export interface EpochContext extends EpochMembership {
   readonly config: ReplicaConfig;
   readonly consensus: Consensus;
-  readonly isCertificateValid: (certificate: Certificate) => boolean;
+  readonly isFinalityProven: (certificate: Certificate) => boolean;
   /** Verifies the signature, the parent's certificate and the shape of the justification, none of which the block's hash covers. */
   readonly isJustified: (block: Block) => boolean;
 }
@@ -35,6 +36,7 @@ export function createEpochContext(
     readonly bls: BlsSuite;
     readonly verifyEd25519: VerifyEd25519;
     readonly config: ReplicaConfig;
+    readonly application: Pick<Application, "query">;
     readonly resumesSigning?: boolean;
   },
   membership: EpochMembership,
@@ -51,8 +53,9 @@ export function createEpochContext(
       config: config.consensus,
       recovered: membership.start === undefined ? recovered : ofEpoch(recovered, membership.domain),
       resumesSigning: parts.resumesSigning,
+      fastFromHeight: () => parts.application.query("fastFromHeight"),
     }),
-    isCertificateValid: (certificate) => isCertificateValid(certificate, context),
+    isFinalityProven: (certificate) => isFinalityProven(certificate, context),
     isJustified: (block) => isBlockJustified(block, context),
   };
 }

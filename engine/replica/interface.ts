@@ -32,6 +32,7 @@ import type { PeerStatus, SyncResponse } from "../../types/sync/sync.ts";
 import type { SyncRequest } from "../../types/sync/sync_request.ts";
 import type { HashedTransactions } from "../../types/transactions/batch.ts";
 import type { UrgentRoom } from "../../types/transactions/urgency.ts";
+import type { BeatenProof } from "../../types/votes/beaten_proof.ts";
 import type { Evidence } from "../../types/votes/evidence.ts";
 import type { HeldSignatures } from "../../types/votes/held_signatures.ts";
 import type { SafetyRecord } from "../../types/votes/safety_record.ts";
@@ -116,6 +117,8 @@ export interface Durable {
   readonly stop?: StopChange;
   /** E7: epochs that have ended with one of `finality`, in order. */
   readonly boundaries?: readonly BoundaryProof[];
+  /** FF6: why we may keep another block than that of our fast vote. */
+  readonly beaten?: readonly BeatenProof[];
 }
 
 /** Our shares of one block's sealed lane, in lane order, 32 bytes each. Forgotten when the block is executed. */
@@ -243,7 +246,7 @@ export type ReplicaEffect =
   /** For builders; emitted only by observers of a chain with builders. */
   | { readonly type: "buildable"; readonly opportunity: Opportunity }
   | { readonly type: "certified"; readonly blockHash: BlockHash; readonly view: View }
-  | { readonly type: "enteredView"; readonly view: View; readonly by: "start" | "QC" | "TC" | "CC"; readonly leader: ValidatorIndex }
+  | { readonly type: "enteredView"; readonly view: View; readonly by: "start" | "QC" | "TC" | "CC" | "KC"; readonly leader: ValidatorIndex }
   | { readonly type: "penalize"; readonly sender: Sender; readonly reason: PenaltyReason }
   | { readonly type: "setTimer"; readonly timer: ReplicaTimer; readonly afterMs: number }
   | { readonly type: "cancelTimer"; readonly timer: ReplicaTimer };

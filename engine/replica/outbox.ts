@@ -19,7 +19,7 @@ export function toStep({ durable, effects }: Outbox): Step {
   return { durable: isEmpty(durable) ? undefined : durable, effects };
 }
 
-function isEmpty({ records, blocks, finality, operations, evidence, shares, stop, boundaries }: Durable): boolean {
+function isEmpty({ records, blocks, finality, operations, evidence, shares, stop, boundaries, beaten }: Durable): boolean {
   const count = records.length + blocks.length + finality.length + operations.length + evidence.length + shares.length;
-  return count + (boundaries?.length ?? 0) === 0 && stop === undefined;
+  return count + (boundaries?.length ?? 0) + (beaten?.length ?? 0) === 0 && stop === undefined;
 }

@@ -11,6 +11,7 @@ import { abandonBodies, checkBody, fetchMissing } from "./blocks/body_flow.ts";
 import { considerCatchUp, onBehind, onSyncTimer } from "./blocks/catch_up.ts";
 import { diverge, drainFinalQueue, executeCommitted, queueFinal } from "./blocks/final_flow.ts";
 import { acceptResponse, failRequest } from "./blocks/responses.ts";
+import { fetchVotedBlock } from "./blocks/voted_blocks.ts";
 import { acceptBid, isBundleWaiting } from "./builders/bid_flow.ts";
 import { buildBlock, resumeBuild } from "./builders/build_flow.ts";
 import { materialFor, notifyBuildable, opportunityAfter } from "./builders/opportunities.ts";
@@ -279,6 +280,9 @@ function perform(context: Context, effect: ConsensusEffect): void {
     case "persistEvidence":
       durable.evidence.push(effect.evidence);
       return noteEvidence(context, effect.evidence);
+    case "persistBeaten":
+      durable.beaten = [...(durable.beaten ?? []), effect.proof];
+      return;
     case "persistStop":
       durable.stop = effect.change;
       effects.push({ type: "signingStop", change: effect.change });
@@ -301,6 +305,8 @@ function perform(context: Context, effect: ConsensusEffect): void {
     case "fetchBlock":
       if (isRequested(context, "block", effect.blockHash)) return;
       return sendRequest(context, { request: { type: "block", hash: effect.blockHash }, candidates: [], blockHash: effect.blockHash });
+    case "fetchVotedBlock":
+      return fetchVotedBlock(context, effect);
     case "fetchTimeoutCertificates": {
       if (isRequested(context, "timeoutCertificates", undefined)) return;
       const { fromView, toView } = effect;

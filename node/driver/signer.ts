@@ -1,8 +1,8 @@
 /** Holds this validator's keys and signs what the replica requests, after the driver has made the record durable.
  *
  *  It is a second layer of slashing protection, independent of consensus and the store. Within one process it never signs two blocks in
- *  one view (R1, R2, R4), or a commit vote and a timeout in one view (R8). A vote and a timeout in one view do not conflict: a restart
- *  resends both, in any order. It remembers only recent views, and refuses to sign for older ones. */
+ *  one view (R1, R2, R4), a commit vote and a timeout (R8), or a pair of FF11. An ordinary vote and a timeout in one view do not
+ *  conflict: a restart resends both, in any order. It remembers only recent views, and refuses to sign for older ones. */
 
 import type { BlockHeader, Justification, Proposal, ProposalContents } from "../../types/blocks/block.ts";
 import type { BlockHash, Epoch, ValidatorIndex, View } from "../../types/ids.ts";
@@ -42,7 +42,8 @@ export interface SignerOptions extends SignerIdentity {
 /** The number of views whose signatures are remembered. */
 const VIEWS_MAX = 1_024;
 
-/** What was signed in one view: by kind, the block (ZERO_HASH for a timeout) and the signature for repetitions. */
+/** What was signed in one view: by kind, the block (ZERO_HASH for a timeout) and the signature for repetitions. Of several
+ *  keeps it has the last. */
 type SignedInView = Map<VoteKind | "proposal", { readonly blockHash: BlockHash; readonly signature: Uint8Array }>;
 
 export function createSigner(options: SignerOptions): Signer {
@@ -81,7 +82,7 @@ export function createSigner(options: SignerOptions): Signer {
       );
     }
     const earlier = signed.get(kind);
-    if (earlier !== undefined) return earlier.signature;
+    if (earlier?.blockHash === blockHash) return earlier.signature;
     const signature = request.sign();
     signed.set(kind, { blockHash, signature });
     views.set(view, signed);
@@ -125,14 +126,27 @@ export function createSigner(options: SignerOptions): Signer {
   };
 }
 
+const KINDS_OF_ONE_BLOCK: readonly (VoteKind | "proposal")[] = ["vote", "fastVote", "commit"];
+
+const EXCLUDED_KINDS: Partial<Record<VoteKind | "proposal", readonly VoteKind[]>> = {
+  vote: ["fastVote"],
+  fastVote: ["vote", "timeout"],
+  timeout: ["fastVote"],
+  commit: ["keep"],
+  keep: ["commit"],
+};
+
 /** Describes the earlier signature that forbids signing `kind` for `blockHash`; undefined if there is none. */
 function conflictIn(signed: SignedInView, kind: VoteKind | "proposal", blockHash: BlockHash): string | undefined {
   const same = signed.get(kind);
-  if (same !== undefined && same.blockHash !== blockHash) return `${kind} for block ${same.blockHash}`;
+  if (kind !== "keep" && same !== undefined && same.blockHash !== blockHash) return `${kind} for block ${same.blockHash}`;
   if (kind === "timeout" && signed.has("commit")) return "a commit vote of that view (R8)";
   if (kind === "commit" && signed.has("timeout")) return "a timeout of that view (R8)";
-  const otherKind = kind === "vote" ? "commit" : "vote";
-  const other = kind === "vote" || kind === "commit" ? signed.get(otherKind) : undefined;
-  if (other !== undefined && other.blockHash !== blockHash) return `${otherKind} for block ${other.blockHash} (R4)`;
+  const excluded = EXCLUDED_KINDS[kind]?.find((other) => signed.has(other));
+  if (excluded !== undefined) return `${excluded} of that view (FF2, FF11)`;
+  for (const otherKind of KINDS_OF_ONE_BLOCK.includes(kind) ? KINDS_OF_ONE_BLOCK : []) {
+    const other = signed.get(otherKind);
+    if (other !== undefined && other.blockHash !== blockHash) return `${otherKind} for block ${other.blockHash} (R4)`;
+  }
   return undefined;
 }

@@ -7,6 +7,7 @@
 
 import type { ReplicaInput } from "../../engine/replica/interface.ts";
 import type { View } from "../../types/ids.ts";
+import { isVoteKind } from "../../types/votes/fast_finality.ts";
 
 export interface ViewPacing {
   /** The proposal delay for a view that begins with the last noted input. */
@@ -95,7 +96,7 @@ export function createViewPacing({
         batches.since += 1;
       }
       // We vote once for each block that is proposed in time, our own included.
-      if (input.type === "signedVote" && input.vote.ballot.kind === "vote" && input.vote.ballot.view !== lastView) {
+      if (input.type === "signedVote" && isVoteKind(input.vote.ballot.kind) && input.vote.ballot.view !== lastView) {
         lastView = input.vote.ballot.view;
         arrivals = sinceProposal;
         carried = proposed;

@@ -34,6 +34,8 @@ export const SECOND_GUARDS: readonly SecondGuard[] = [
   { file: RULES, function: "validateTimeout", reason: "viewIsFinal", why: OWN_VIEW },
   { file: RULES, function: "validateTimeout", reason: "notCurrentView", why: OWN_VIEW },
   { file: RULES, function: "validateTimeout", reason: "alreadyCommitted", why: LEFT_BY_QC },
+  { file: RULES, function: "validateKeep", reason: "viewIsFinal", why: OWN_VIEW },
+  { file: RULES, function: "validateKeep", reason: "notCurrentView", why: OWN_VIEW },
   { file: HEADER, function: "faultOfHeader", reason: "wrongEpoch", why: "onProposal drops it first, and a fetched block is certified" },
   {
     file: HEADER,

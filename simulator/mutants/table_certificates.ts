@@ -98,7 +98,9 @@ export const CERTIFICATE_MUTANTS: readonly Mutant[] = [
     replace: "    if (areVotesConflicting(known.vote, vote)) return resolveConflict(machine, known, { vote, from, isVerified: false });",
     what: "A vote that arrives twice counts twice.",
     failure: 6,
-    also: [{ file: COLLECTOR, find: '      assert(!slots.has(validator), "R10: a slot is filled once");\n', replace: "" }],
+    also: [
+      { file: COLLECTOR, find: '      assert(collector.slotOf(slot.vote) === undefined, "R10: a slot is filled once");\n', replace: "" },
+    ],
   },
   {
     name: "bitfield-outside-the-set",
@@ -155,8 +157,8 @@ export const CERTIFICATE_MUTANTS: readonly Mutant[] = [
     rule: "R13",
     class: "certificates",
     file: "types/votes/signing.ts",
-    find: "vote: TAGS.vote, commit: TAGS.commit,",
-    replace: "vote: TAGS.vote, commit: TAGS.vote,",
+    find: 'tag("sls/commit/1")',
+    replace: 'tag("sls/vote/1")',
     what: "A vote's signature also verifies as a commit vote.",
     needs: "A Byzantine validator that shows a quorum certificate as a commit certificate, or others' votes as commit votes.",
     scenario: "forged_commit_certificate",

@@ -82,8 +82,8 @@ export const SIGNING_MUTANTS: readonly Mutant[] = [
     rule: "R5",
     class: "safetyRules",
     file: RULES,
-    find: '  if (record.committedHash !== ZERO_HASH) return refuse("alreadyCommitted");\n  if (record.hasTimedOut) return refuse("hasTimedOut");\n  return GRANTED;\n}\n\nconst GRANTED',
-    replace: '  if (record.committedHash !== ZERO_HASH) return refuse("alreadyCommitted");\n  return GRANTED;\n}\n\nconst GRANTED',
+    find: '  if (record.committedHash !== ZERO_HASH) return refuse("alreadyCommitted");\n  if (record.hasTimedOut) return refuse("hasTimedOut");\n  return GRANTED;\n}\n\n/** FF4',
+    replace: '  if (record.committedHash !== ZERO_HASH) return refuse("alreadyCommitted");\n  return GRANTED;\n}\n\n/** FF4',
     what: "A validator signs its timeout anew at every step of a view that it has given up.",
   },
   {

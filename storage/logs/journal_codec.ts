@@ -12,7 +12,7 @@ import type { FinalityEntry, StoredShares } from "../../engine/replica/interface
 import { assert } from "../../types/assert.ts";
 import { type BlockHash, Height, type StateRoot, View, ZERO_HASH } from "../../types/ids.ts";
 import { type SafetyRecord, safetyRecordCodec } from "../../types/votes/safety_record.ts";
-import type { SigningStop, StopChange } from "../../types/votes/signing_stop.ts";
+import type { StopChange } from "../../types/votes/signing_stop.ts";
 import { CERTIFICATE_BYTES, certificateCodec } from "../../types/votes/vote.ts";
 import { ByteReader, ByteWriter } from "../files/byte_io.ts";
 import { BLOCK_SHARES_BYTES_MAX } from "../limits.ts";
@@ -139,8 +139,8 @@ const JOURNAL_VERSION_WITH_STOP = 3;
 const JOURNAL_VERSION_WITH_BLOCKS = 4;
 const JOURNAL_VERSION_WITH_BEGINNING = 5;
 const JOURNAL_VERSION_WITH_EVIDENCE_START = 6;
-/** A stop is encoded by its kind's position here. Code 0 ends a stop, and the code after the last kind means no change. */
-const STOP_KINDS = ["vote", "commit", "timeout", "proposal", "store"] as const satisfies readonly SigningStop["kind"][];
+/** A change of the signing stop is encoded by its position here. */
+const STOP_CODES = ["resumed", "vote", "commit", "timeout", "proposal", "store", "unchanged", "fastVote", "keep"] as const;
 export const POSITION_NAMES = ["blocks", "finality", "operations", "evidence"] as const;
 
 function writeFinality(writer: ByteWriter, { entry, block }: StoredFinality): ByteWriter {
@@ -161,17 +161,16 @@ function readFinality(reader: ByteReader): StoredFinality | undefined {
 }
 
 function writeStop(writer: ByteWriter, change: StopChange | undefined): void {
-  if (change === undefined) writer.u8(STOP_KINDS.length + 1).u64(0);
-  else if (change.type === "resumed") writer.u8(0).u64(0);
-  else writer.u8(STOP_KINDS.indexOf(change.stop.kind) + 1).u64(change.stop.view);
+  if (change?.type === "stopped") writer.u8(STOP_CODES.indexOf(change.stop.kind)).u64(change.stop.view);
+  else writer.u8(STOP_CODES.indexOf(change?.type ?? "unchanged")).u64(0);
 }
 
 function readStop(reader: ByteReader): StopChange | "malformed" | undefined {
   const code = reader.u8();
   const view = View.of(reader.u64());
-  const kind = STOP_KINDS[code - 1];
-  if (code === 0) return { type: "resumed" };
-  if (code === STOP_KINDS.length + 1) return undefined;
+  const kind = STOP_CODES[code];
+  if (kind === "resumed") return { type: "resumed" };
+  if (kind === "unchanged") return undefined;
   return kind === undefined ? "malformed" : { type: "stopped", stop: { kind, view } };
 }
 

@@ -91,7 +91,7 @@ t.test(
     const record: SafetyRecord = { ...emptySafetyRecord(Epoch.ZERO, View.of(3)), hasTimedOut: true };
     const encoded = safetyRecordCodec.encode(record);
     t.same(safetyRecordCodec.decode(encoded), { ok: true, value: record });
-    for (const version of [0, 2, 255]) {
+    for (const version of [0, 3, 255]) {
       const other = Uint8Array.from(encoded);
       other[0] = version;
       t.same(safetyRecordCodec.decode(other), { ok: false, reason: "unknownVersion" });

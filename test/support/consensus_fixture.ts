@@ -155,7 +155,7 @@ export function headerOver(
   };
 }
 
-export function ballotOf(kind: "vote" | "commit", header: BlockHeader): Ballot {
+export function ballotOf(kind: Ballot["kind"], header: BlockHeader): Ballot {
   return { kind, epoch: header.epoch, view: header.view, height: header.height, blockHash: hashHeader(header) };
 }
 

@@ -56,6 +56,7 @@ export function createDriver(
     /** It waits for what others hold of its signatures (R16). */
     readonly mustHear?: boolean;
     readonly resumesSigning?: boolean;
+    readonly fastFromHeight?: number;
   } = {},
 ): CoreDriver {
   const fixture = options.fixture ?? createFixture(options.weights ?? [1, 1, 1, 1]);
@@ -67,6 +68,7 @@ export function createDriver(
     config: { ...given.config, ...options.config },
     ...(mustHear === true ? { harness: {} } : {}),
     resumesSigning,
+    fastFromHeight: () => options.fastFromHeight,
   });
   const effects: ConsensusEffect[] = [];
   const records = new Map<number, SafetyRecord>();

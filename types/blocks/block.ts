@@ -14,6 +14,7 @@ import {
   TRANSACTION_BYTES_MAX,
 } from "../limits.ts";
 import { type InclusionList, LISTS_BYTES_MAX, listsFromSsz, listsToSsz, listsType } from "../sealing/inclusion_list.ts";
+import { isParentKind } from "../votes/fast_finality.ts";
 import { CERTIFICATE_BYTES, type Certificate, certificateFromSsz, certificateToSsz, certificateType } from "../votes/vote.ts";
 import { BID_BYTES_MAX, type Bid, bidFromSsz, bidToSsz, bidType, hasBundle, NO_BID } from "./bid.ts";
 import { type BlockHeader, END_BYTES, ENDED_HEADERS, HEADER_BYTES, type HeaderForm, PLAIN_HEADERS } from "./block_header.ts";
@@ -105,7 +106,7 @@ function justificationToSsz(justification: Justification): JustificationSsz {
 function justificationFromSsz(value: JustificationSsz): Justification | undefined {
   const parent = value.parentCertificate[0];
   const parentCertificate = parent === undefined ? undefined : certificateFromSsz(parent);
-  if (parent !== undefined && parentCertificate?.ballot.kind !== "vote") return undefined;
+  if (parent !== undefined && !isParentKind(parentCertificate?.ballot.kind)) return undefined;
   const timeoutCertificates: Certificate[] = [];
   for (const inner of value.timeoutCertificates) {
     const certificate = certificateFromSsz(inner);

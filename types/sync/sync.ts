@@ -31,6 +31,7 @@ import {
 } from "../limits.ts";
 import { FAILED_SHARES_MAX, openingsCodec, PROVEN_SHARE_BYTES } from "../sealing/opening_message.ts";
 import type { Opening } from "../sealing/sealing.ts";
+import { isFinalityKind } from "../votes/fast_finality.ts";
 import { CERTIFICATE_BYTES, type Certificate, certificateFromSsz, certificateToSsz, certificateType } from "../votes/vote.ts";
 import { headOfParts, partsIn } from "./parts_response.ts";
 import { REQUEST_TYPES, type SyncRequest } from "./sync_request.ts";
@@ -220,13 +221,13 @@ function responseFromSsz(value: ResponseSsz, { fromSsz: headerFromSsz }: HeaderF
       };
     case "finalBlocks": {
       const isProven =
-        blocks.length > 0 ? certificates.length === 1 && firstCertificate?.ballot.kind === "commit" : certificates.length === 0;
+        blocks.length > 0 ? certificates.length === 1 && isFinalityKind(firstCertificate?.ballot.kind) : certificates.length === 0;
       if (!isProven || openings.length !== blocks.length || (uses !== "boc" && uses !== "bohc" && uses !== "")) return undefined;
       return { type, blocks, openings, trailingHeaders, commitCertificate: firstCertificate };
     }
     case "headers":
       if (certificates.length > 1 || (uses !== "h" && uses !== "hc" && uses !== "")) return undefined;
-      if (firstCertificate !== undefined && firstCertificate.ballot.kind !== "commit") return undefined;
+      if (firstCertificate !== undefined && !isFinalityKind(firstCertificate.ballot.kind)) return undefined;
       return { type, headers: trailingHeaders, certificate: firstCertificate };
     case "blocks": {
       const isPart = uses === "o" && openings.length === 1;
@@ -241,7 +242,7 @@ function responseFromSsz(value: ResponseSsz, { fromSsz: headerFromSsz }: HeaderF
     case "boundaries":
       return undefined;
     case "snapshot":
-      if ((uses !== "hct" && uses !== "") || certificates.length > 1 || (uses === "hct" && firstCertificate?.ballot.kind !== "commit"))
+      if ((uses !== "hct" && uses !== "") || certificates.length > 1 || (uses === "hct" && !isFinalityKind(firstCertificate?.ballot.kind)))
         return undefined;
       return { type, headers: trailingHeaders, certificate: firstCertificate, manifest: value.transactions };
     case "parts":

@@ -11,7 +11,7 @@ export interface SignedHeader {
   readonly signature: Uint8Array;
 }
 
-/** doubleVote: two ballots of one kind and view, or a commit vote and a timeout of one view. */
+/** doubleVote: two ballots of one view that contradict each other (R12, FF11). */
 export type Evidence =
   | { readonly type: "doubleVote"; readonly first: SignedVote; readonly second: SignedVote }
   | { readonly type: "doubleProposal"; readonly first: SignedHeader; readonly second: SignedHeader };

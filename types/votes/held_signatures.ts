@@ -13,6 +13,7 @@ import {
   signedVoteFromSsz,
   signedVoteToSsz,
   signedVoteType,
+  VOTE_KINDS,
 } from "./vote.ts";
 
 /** The signature under a proposal, without the block. */
@@ -36,7 +37,7 @@ export interface HeldSignatures {
 /** How many of the newest signatures of each kind are reported. A single one that the receiver's records lack is enough to stop it from
  *  signing. */
 export const HELD_SIGNATURES_MAX = 16;
-const VOTES_MAX = 3 * HELD_SIGNATURES_MAX;
+const VOTES_MAX = VOTE_KINDS.length * HELD_SIGNATURES_MAX;
 const CERTIFICATES_MAX = 3 * HELD_SIGNATURES_MAX + 3;
 
 const proposalType = ssz.container({ view: ssz.uint64, blockHash: ssz.bytes(32), signature: ssz.bytes(64) }, "SignedProposalHash");

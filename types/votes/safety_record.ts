@@ -1,7 +1,7 @@
 /** R9: what a validator must remember before it signs anything, one record per (epoch, view), written before it is sent.
  *  The codec's version is the record's version: an unknown one is refused, never read with permissive defaults. */
 
-import { type Codec, defineCodec, hashFromBytes, hashToBytes, ssz } from "../codec.ts";
+import { type Codec, defineCodec, eitherCodec, hashFromBytes, hashToBytes, ssz } from "../codec.ts";
 import { type BlockHash, Epoch, Height, View, ZERO_HASH } from "../ids.ts";
 import { CERTIFICATE_BYTES, type Certificate, certificateFromSsz, certificateToSsz, certificateType } from "./vote.ts";
 
@@ -14,12 +14,14 @@ export interface SafetyRecord {
   /** Block of our Vote(view); ZERO_HASH when none. `votedHeight` is its height, 0 when none. */
   readonly votedHash: BlockHash;
   readonly votedHeight: Height;
+  /** FF10: that vote is a fast vote. */
+  readonly isVoteFast?: true;
   /** Block of our CommitVote(view); ZERO_HASH when none. */
   readonly committedHash: BlockHash;
   readonly committedHeight: Height;
-  /** Did we sign Timeout(view)? */
+  /** Did we give the view up? We then signed Timeout(view), or after a fast vote a keep (FF4). */
   readonly hasTimedOut: boolean;
-  /** The QC or TC that admitted us to this view; absent for the first view and for views never entered. */
+  /** The certificate that admitted us to this view; absent for the first view and for views never entered. */
   readonly admittedBy: Certificate | undefined;
 }
 
@@ -53,33 +55,46 @@ const safetyRecordType = ssz.container(
   "SafetyRecord",
 );
 
-export const safetyRecordCodec: Codec<SafetyRecord> = defineCodec({
-  name: "SafetyRecord",
-  version: 1,
-  type: safetyRecordType,
-  bytesMax: 1 + 8 * 4 + 32 * 3 + 1 + 4 + CERTIFICATE_BYTES,
-  toSsz: (record: SafetyRecord) => ({
-    ...record,
-    proposedHash: hashToBytes(record.proposedHash),
-    votedHash: hashToBytes(record.votedHash),
-    committedHash: hashToBytes(record.committedHash),
-    hasTimedOut: record.hasTimedOut ? 1 : 0,
-    admittedBy: record.admittedBy === undefined ? [] : [certificateToSsz(record.admittedBy)],
-  }),
-  fromSsz: (value) => {
-    const inner = value.admittedBy[0];
-    const admittedBy = inner === undefined ? undefined : certificateFromSsz(inner);
-    if (value.hasTimedOut > 1 || (inner !== undefined && admittedBy === undefined)) return undefined;
-    return {
-      epoch: Epoch.of(value.epoch),
-      view: View.of(value.view),
-      proposedHash: hashFromBytes<BlockHash>(value.proposedHash),
-      votedHash: hashFromBytes<BlockHash>(value.votedHash),
-      votedHeight: Height.of(value.votedHeight),
-      committedHash: hashFromBytes<BlockHash>(value.committedHash),
-      committedHeight: Height.of(value.committedHeight),
-      hasTimedOut: value.hasTimedOut === 1,
-      admittedBy,
-    };
-  },
+const FAST_VOTE_VERSION = 2;
+
+const codecOf = (version: number): Codec<SafetyRecord> =>
+  defineCodec({
+    name: "SafetyRecord",
+    version,
+    type: safetyRecordType,
+    bytesMax: 1 + 8 * 4 + 32 * 3 + 1 + 4 + CERTIFICATE_BYTES,
+    toSsz: (record: SafetyRecord) => ({
+      ...record,
+      proposedHash: hashToBytes(record.proposedHash),
+      votedHash: hashToBytes(record.votedHash),
+      committedHash: hashToBytes(record.committedHash),
+      hasTimedOut: record.hasTimedOut ? 1 : 0,
+      admittedBy: record.admittedBy === undefined ? [] : [certificateToSsz(record.admittedBy)],
+    }),
+    fromSsz: (value) => {
+      const inner = value.admittedBy[0];
+      const admittedBy = inner === undefined ? undefined : certificateFromSsz(inner);
+      if (value.hasTimedOut > 1 || (inner !== undefined && admittedBy === undefined)) return undefined;
+      const votedHash = hashFromBytes<BlockHash>(value.votedHash);
+      if (version === FAST_VOTE_VERSION && votedHash === ZERO_HASH) return undefined;
+      return {
+        epoch: Epoch.of(value.epoch),
+        view: View.of(value.view),
+        proposedHash: hashFromBytes<BlockHash>(value.proposedHash),
+        votedHash,
+        votedHeight: Height.of(value.votedHeight),
+        ...(version === FAST_VOTE_VERSION && { isVoteFast: true as const }),
+        committedHash: hashFromBytes<BlockHash>(value.committedHash),
+        committedHeight: Height.of(value.committedHeight),
+        hasTimedOut: value.hasTimedOut === 1,
+        admittedBy,
+      };
+    },
+  });
+
+/** FF10: the version says whether the vote was fast. An older release would time out after that vote, and refuses the record instead. */
+export const safetyRecordCodec: Codec<SafetyRecord> = eitherCodec({
+  earlier: codecOf(1),
+  later: codecOf(FAST_VOTE_VERSION),
+  needsLater: ({ isVoteFast }) => isVoteFast === true,
 });

@@ -5,7 +5,7 @@ import { asciiBytes, concatBytes, fromHex, writeHex } from "../bytes.ts";
 import { createSlabs } from "../collections/slab.ts";
 import type { BlockHash, ChainId, Epoch, ValidatorSetHash, View } from "../ids.ts";
 import type { ValidatorSetContext } from "./validator_set.ts";
-import type { Ballot, VoteKind } from "./vote.ts";
+import type { Ballot } from "./vote.ts";
 
 /** Tags are 16 bytes, padded with zero bytes, unique per message type. */
 const tag = (text: string): Uint8Array => {
@@ -18,6 +18,8 @@ export const TAGS = {
   vote: tag("sls/vote/1"),
   commit: tag("sls/commit/1"),
   timeout: tag("sls/timeout/1"),
+  fastVote: tag("sls/fast-vote/1"),
+  keep: tag("sls/keep/1"),
   proposal: tag("sls/proposal/1"),
   handshake: tag("sls/handshake/1"),
   builderHandshake: tag("sls/hs-builder/1"),
@@ -69,8 +71,6 @@ export const domainOf = (chainId: ChainId, { set, hash }: ValidatorSetContext): 
   validatorSetHash: hash,
 });
 
-const BALLOT_TAGS: Readonly<Record<VoteKind, Uint8Array>> = { vote: TAGS.vote, commit: TAGS.commit, timeout: TAGS.timeout };
-
 /** Little-endian uint64 of a safe integer. */
 function putUint64(bytes: Uint8Array, offset: number, value: number): void {
   const high = Math.floor(value / 2 ** 32);
@@ -112,9 +112,9 @@ export function signingPrefixOf(kind: Uint8Array, domain: SigningDomain, view: V
   return prefixed(kind, domain, { view, more: 0 });
 }
 
-/** Bytes under the BLS signature of a vote, commit vote or timeout: 96 + 40 bytes. */
+/** Bytes under the BLS signature of a ballot: 96 + 40 bytes. */
 export function ballotSigningBytes(domain: SigningDomain, ballot: Ballot): Uint8Array {
-  const bytes = prefixed(BALLOT_TAGS[ballot.kind], domain, { view: ballot.view, more: 40 });
+  const bytes = prefixed(TAGS[ballot.kind], domain, { view: ballot.view, more: 40 });
   putUint64(bytes, PREFIX_BYTES, ballot.height);
   writeHex(ballot.blockHash, bytes, PREFIX_BYTES + 8);
   return bytes;

@@ -1,12 +1,14 @@
-/** Votes, commit votes and timeouts: what a validator signs with its BLS key, and the certificates made of them.
- *  The three kinds share one shape so that one collector aggregates all (R3, R5, R11). R13: the epoch is in each. */
+/** Ballots: what a validator signs with its BLS key, and the certificates made of them.
+ *  All kinds share one shape so that one collector aggregates all (R3, R5, R11). R13: the epoch is in each. */
 
 import { type Codec, defineCodec, hashFromBytes, hashToBytes, ssz } from "../codec.ts";
 import { type BlockHash, Epoch, Height, ValidatorIndex, View, ZERO_HASH } from "../ids.ts";
 import { SIGNERS_BYTES, VALIDATORS_MAX } from "../limits.ts";
 
-/** vote: first phase. commit: second phase. timeout: leave the view without a block. */
-export type VoteKind = "vote" | "commit" | "timeout";
+/** vote: first phase. commit: second phase. timeout: leave the view without a block. fastVote: a vote that excludes a timeout (FF2).
+ *  keep: leave the view with this block as a possible parent (FF6). The position here, plus 1, is the kind's code on the wire. */
+export const VOTE_KINDS = ["vote", "commit", "timeout", "fastVote", "keep"] as const;
+export type VoteKind = (typeof VOTE_KINDS)[number];
 
 /** What is voted on. For a timeout, `height` is 0 and `blockHash` is ZERO_HASH. */
 export interface Ballot {
@@ -24,7 +26,7 @@ export interface SignedVote {
   readonly signature: Uint8Array;
 }
 
-/** One aggregate over one ballot: a QC (vote), CC (commit) or TC (timeout). */
+/** One aggregate over one ballot: a QC (vote or fastVote), CC (commit), TC (timeout), FC (fastVote, FF3) or KC (keep). */
 export interface Certificate {
   readonly ballot: Ballot;
   /** Signer bitfield, SIGNERS_BYTES bytes. */
@@ -36,8 +38,6 @@ export interface Certificate {
 export function timeoutBallot(epoch: Epoch, view: View): Ballot {
   return { kind: "timeout", epoch, view, height: Height.ZERO, blockHash: ZERO_HASH };
 }
-
-const KINDS: readonly VoteKind[] = ["vote", "commit", "timeout"];
 
 export const ballotType = ssz.container(
   { kind: ssz.uint8, epoch: ssz.uint64, view: ssz.uint64, height: ssz.uint64, blockHash: ssz.bytes(32) },
@@ -53,11 +53,11 @@ export interface BallotSsz {
 }
 
 export function ballotToSsz(ballot: Ballot): BallotSsz {
-  return { ...ballot, kind: KINDS.indexOf(ballot.kind) + 1, blockHash: hashToBytes(ballot.blockHash) };
+  return { ...ballot, kind: VOTE_KINDS.indexOf(ballot.kind) + 1, blockHash: hashToBytes(ballot.blockHash) };
 }
 
 export function ballotFromSsz(value: BallotSsz): Ballot | undefined {
-  const kind = KINDS[value.kind - 1];
+  const kind = VOTE_KINDS[value.kind - 1];
   if (kind === undefined) return undefined;
   const ballot = {
     kind,

@@ -9,6 +9,7 @@
  *  usually means that messages are still in flight. */
 
 import { Height } from "../../../types/ids.ts";
+import { provesFinality } from "../../../types/votes/fast_finality.ts";
 import type { Certificate } from "../../../types/votes/vote.ts";
 import { type Context, finalHeadOf } from "../context.ts";
 import { seekBlocks } from "./block_flow.ts";
@@ -23,10 +24,10 @@ export function onBehind(context: Context, certificate: Certificate): void {
   const {
     blocks: { catchUp },
   } = context;
-  const { kind, height } = certificate.ballot;
-  const slot = kind === "commit" ? "commit" : "quorum";
+  const { height } = certificate.ballot;
+  const slot = provesFinality(certificate, context.epochContext.validators) ? "commit" : "quorum";
   if (height > (catchUp[slot]?.ballot.height ?? 0)) catchUp[slot] = certificate;
-  if (kind === "commit") seekHeaders(context);
+  if (slot === "commit") seekHeaders(context);
   armSync(context);
 }
 

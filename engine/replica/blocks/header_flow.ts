@@ -9,6 +9,7 @@ import { PAGE_HEADERS_MAX } from "../../../types/limits.ts";
 import type { PeerKey } from "../../../types/sender.ts";
 import type { SyncResponse } from "../../../types/sync/sync.ts";
 import type { SyncRequest } from "../../../types/sync/sync_request.ts";
+import { provesFinality } from "../../../types/votes/fast_finality.ts";
 import type { Certificate } from "../../../types/votes/vote.ts";
 import { type Context, finalHeadOf, isBelowCheckpoint, isRequested, penalizePeer, sendRequest } from "../context.ts";
 import { seekBlocks } from "./block_flow.ts";
@@ -126,8 +127,8 @@ function headerSyncOf(
   { fromHeight }: HeadersRequest,
   { certificate, from }: { readonly certificate: Certificate | undefined; readonly from: PeerKey },
 ): HeaderSync | undefined {
-  if (certificate?.ballot.kind !== "commit" || certificate.ballot.height < fromHeight) return undefined;
-  return context.isCertificateValid(certificate) ? { certificate, from, chain: [] } : undefined;
+  if (certificate === undefined || certificate.ballot.height < fromHeight) return undefined;
+  return context.isFinalityProven(certificate) ? { certificate, from, chain: [] } : undefined;
 }
 
 /** E11: adopts a chain of headers that starts at a proof. */
@@ -142,7 +143,7 @@ const nextOf = ({ certificate, chain }: HeaderSync): BlockHash => chain.at(-1)?.
 
 function askPage(context: Context, sync: HeaderSync): void {
   const fromHeight = Height.next(finalHeadOf(context).height);
-  const isFinal = sync.certificate.ballot.kind === "commit";
+  const isFinal = provesFinality(sync.certificate, context.epochContext.validators);
   const holders = isFinal ? context.blocks.syncPeers.candidates(sync.certificate.ballot.height, context.nowMs) : [];
   const candidates = sync.from !== undefined && isBelowCheckpoint(context) ? [sync.from] : holders;
   sendRequest(context, { request: { type: "headers", fromHeight, last: nextOf(sync) }, candidates, blockHash: undefined });

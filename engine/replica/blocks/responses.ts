@@ -14,6 +14,7 @@ import { drainFinalQueue } from "./final_flow.ts";
 import { acceptHeaders, failHeaders, seekHeaders } from "./header_flow.ts";
 import { parseBody, proposalOf } from "./recovery.ts";
 import { armSync } from "./sync_timer.ts";
+import { acceptVotedBlock } from "./voted_blocks.ts";
 
 export function acceptResponse(context: Context, input: Extract<ReplicaInput, { type: "response" }>): void {
   const pending = context.requests.get(input.requestId);
@@ -30,7 +31,8 @@ export function acceptResponse(context: Context, input: Extract<ReplicaInput, { 
     drainFinalQueue(context);
     return proceed(context);
   }
-  if (request.type === "block" && response.type === "block") return acceptBlock(context, response, request.hash, peer);
+  if (request.type === "block" && response.type === "block")
+    return (pending.voter === undefined ? acceptBlock : acceptVotedBlock)(context, response, request.hash, peer);
   if (request.type === "transactions" && response.type === "transactions") {
     const source = { type: "peer", sender: { type: "relay", peer } } as const;
     const { transactions } = response;
@@ -65,7 +67,7 @@ function acceptBlock(context: Context, response: Extract<SyncResponse, { type: "
   if (block === undefined) return armTimer(context, "bodies", context.config.bodyRetryMs);
   const transactions = hashHeader(block.header) === wanted && isBodyUnderRoot(block) ? parseBody(context.parse, block) : undefined;
   if (transactions === undefined) return penalizePeer(context, peer, "wrongResponse");
-  // Only certified blocks are asked for by hash: a quorum has checked their transactions' signatures.
+  // The block is certified, so a quorum has checked its transactions' signatures.
   context.blocks.transactionCache.keepFetched(transactions);
   if (context.blocks.bodies.get(wanted) !== undefined) offerToBodies(context, transactions);
   // A block that consensus wants gets its body when consensus has accepted the proposal; any other leaves nothing behind.

@@ -106,7 +106,7 @@ export function acceptBoundary(context: Context, proof: BoundaryProof, peer: Pee
   if (syncedFrom !== undefined && syncedFrom <= closing.height) return;
   // E25: a holder of old keys must not keep displacing other peers' chains.
   if (isBelowCheckpoint(context) && (blocks.catchUp.final !== undefined || !blocks.syncPeers.isBelieved(peer, context.nowMs))) return;
-  if (nextSetOf(proof) === undefined || !context.isCertificateValid(certificate)) return penalizePeer(context, peer, "invalidCertificate");
+  if (nextSetOf(proof) === undefined || !context.isFinalityProven(certificate)) return penalizePeer(context, peer, "invalidCertificate");
   assert(certificate.ballot.blockHash === hashHeader(provenHeaderOf(proof)), "the parts of the proof belong together");
   const chain: HashedHeader[] = [{ blockHash: hashHeader(closing), header: closing }];
   // What consensus holds needs not be fetched again.

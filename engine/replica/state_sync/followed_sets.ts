@@ -2,7 +2,7 @@
  *  the previous set, so none can be skipped. Every peer supplies its own proofs, so that conflicting ends of an epoch are detected
  *  whichever arrives first. It sends no requests and blames no peer. */
 
-import { isCertificateValid } from "../../../consensus/certificate_check.ts";
+import { isFinalityProven } from "../../../consensus/certificate_check.ts";
 import { extendBoundariesHash, nextSetOf } from "../../../crypto/boundary.ts";
 import { hashHeader } from "../../../crypto/hashes.ts";
 import type { BoundaryProof } from "../../../types/blocks/boundary.ts";
@@ -21,7 +21,7 @@ export interface Succession {
   /** The set that certifies the block of this height. Heights below our own chain's end get our own set. */
   validatorsAt(height: Height): ValidatorSetContext;
   /** A certificate counts only at the heights of its own epoch. */
-  isCertificateValid(certificate: Certificate): boolean;
+  isFinalityProven(certificate: Certificate): boolean;
 }
 
 /** `foreign`: the proofs are certified, but differ from those that the checkpoint names. */
@@ -70,7 +70,7 @@ export function createFollowedSets(options: SetsOptions): FollowedSets {
   const trustedEpoch = (): number => Math.max(ownEpoch(), checkpoint?.epoch ?? 0);
 
   const isSignedBy = (certificate: Certificate, signers: ValidatorSetContext): boolean =>
-    isCertificateValid(certificate, { domain: domainOf(chainId, signers), validators: signers, bls });
+    isFinalityProven(certificate, { domain: domainOf(chainId, signers), validators: signers, bls });
 
   /** The signature is checked once, however many peers show the same end. */
   function verify(proof: BoundaryProof, path: readonly End[]): End | undefined {
@@ -127,7 +127,7 @@ export function createFollowedSets(options: SetsOptions): FollowedSets {
       return {
         ends: ends.map(({ proof }) => proof),
         validatorsAt,
-        isCertificateValid: (certificate) => isSignedBy(certificate, validatorsAt(certificate.ballot.height)),
+        isFinalityProven: (certificate) => isSignedBy(certificate, validatorsAt(certificate.ballot.height)),
       };
     },
     startFrom(later) {

@@ -25,7 +25,7 @@ export interface Offer {
 
 export interface OfferRules {
   readonly planOf: Application["planOf"];
-  readonly isCertificateValid: (certificate: Certificate) => boolean;
+  readonly isFinalityProven: (certificate: Certificate) => boolean;
   readonly commonHeightsApart: number;
 }
 
@@ -40,7 +40,7 @@ export function validateOffer({ headers, certificate, manifest: pieces }: Offere
   const { ballot } = certificate;
   const page = validatePage(headers, ballot.blockHash);
   if (page === undefined || !isCommon(height, rules.commonHeightsApart) || height >= naming.height) return undefined;
-  if (ballot.kind !== "commit" || ballot.height !== headers.at(-1)?.height || !rules.isCertificateValid(certificate)) return undefined;
+  if (ballot.height !== headers.at(-1)?.height || !rules.isFinalityProven(certificate)) return undefined;
   const manifest = concatBytes(manifestPieces);
   const plan = rules.planOf(manifest, root);
   if (plan === undefined) return undefined;

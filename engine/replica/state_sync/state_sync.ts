@@ -181,7 +181,7 @@ export function createStateSync(options: StateSyncOptions): StateSync {
     if ((response.certificate?.ballot.epoch ?? 0) > sets.provenBy(source.peer)) return askBoundaries(source);
     const succession = sets.successionOf(source.peer);
     if (succession === undefined) return;
-    const offer = validateOffer(response, { ...options, isCertificateValid: succession.isCertificateValid });
+    const offer = validateOffer(response, { ...options, isFinalityProven: succession.isFinalityProven });
     if (offer === undefined) return blame(source);
     const known = knownBlocksOf(offer, { succession, checkpoint, finalHeight: own.finalHeight });
     if (known === undefined) return refuse(source);

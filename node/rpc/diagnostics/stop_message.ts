@@ -7,6 +7,8 @@ const SIGNED: Readonly<Record<Exclude<SigningStop["kind"], "store">, string>> = 
   vote: "a vote",
   commit: "a commit vote",
   timeout: "a timeout",
+  fastVote: "a fast vote",
+  keep: "a keep",
   proposal: "a proposal",
 };
 

@@ -14,7 +14,7 @@ import { readCorpusScenario, runScenario } from "../../../support/simulator.ts";
 const APART = 16;
 const rules: OfferRules = {
   planOf: () => ({ names: [], isChunk: () => true }),
-  isCertificateValid: () => true,
+  isFinalityProven: () => true,
   commonHeightsApart: APART,
 };
 
@@ -54,7 +54,7 @@ t.test("E27: validateOffer: a root, a proof or a chain that is not what was cert
     { ...offer, manifest: [new Uint8Array(31), ...offer.manifest.slice(1)] },
   ];
   for (const each of wrong) t.equal(validateOffer(each, rules), undefined);
-  t.equal(validateOffer(offer, { ...rules, isCertificateValid: () => false }), undefined);
+  t.equal(validateOffer(offer, { ...rules, isFinalityProven: () => false }), undefined);
   t.equal(validateOffer(offer, { ...rules, planOf: () => undefined }), undefined);
   t.equal(validateOffer(offer, { ...rules, commonHeightsApart: 4_096 }), undefined);
 });

@@ -1,0 +1,93 @@
+/** Ends a view in which fast votes prevent a TC. After giving the view up, we fetch each block that a fast vote names (FF7) and sign a
+ *  keep for it (FF6). If our own fast vote is for another block, that one must be beaten first (FF5). */
+
+import { hasWeightToBeat, isAgainst, isHeaderSigned } from "../crypto/evidence.ts";
+import type { BlockHash, ValidatorIndex } from "../types/ids.ts";
+import type { BeatenProof } from "../types/votes/beaten_proof.ts";
+import type { SignedHeader } from "../types/votes/evidence.ts";
+import type { Ballot, SignedVote } from "../types/votes/vote.ts";
+import type { TreeBlock } from "./block_tree.ts";
+import { mayBeFast } from "./fast_blocks.ts";
+import { canSign, emit, type Keeping, type Machine } from "./machine.ts";
+import { earlyByMs } from "./proposal_check.ts";
+import { fastVoteOf, validateKeep } from "./safety_rules.ts";
+import { cast, signingState } from "./signing.ts";
+import { confirmSlot, hasFastVote } from "./vote_flow.ts";
+
+/** Returns when to come back, if a block is missing or too early. */
+export function castKeeps(machine: Machine): number | undefined {
+  if (!machine.records.get(machine.view).hasTimedOut || !canSign(machine) || machine.options.fastFromHeight?.() === undefined)
+    return undefined;
+  machine.keeping ??= { kept: new Map(), asked: new Map(), isOwnBeaten: false };
+  const { keeping } = machine;
+  // The keep for our own block left when we gave up (FF4).
+  const own = fastVoteOf(machine.records.get(machine.view));
+  let againMs: number | undefined;
+  for (const voted of machine.votes.ballots("fastVote", machine.view)) {
+    if (voted.blockHash === own?.blockHash || keeping.kept.has(voted.blockHash) || !hasFastVote(machine, voted)) continue;
+    const block = machine.tree.get(voted.blockHash);
+    const atMs = block === undefined ? fetchFromVoter(machine, keeping, voted) : keepIfValid(machine, keeping, { block, voted });
+    if (atMs !== undefined) againMs = Math.min(atMs, againMs ?? atMs);
+  }
+  return againMs;
+}
+
+/** FF7: asks the block's voters in turn, since any of them may lie. Returns when the next one is asked. */
+function fetchFromVoter(machine: Machine, { asked }: Keeping, voted: Ballot): number {
+  const { votes, nowMs, options } = machine;
+  const { blockHash, view } = voted;
+  const { count, againMs } = asked.get(blockHash) ?? { count: 0, againMs: nowMs };
+  if (nowMs < againMs) return againMs;
+  const voters = votes.slotsIn(view).filter(({ vote: { ballot } }) => ballot.kind === "fastVote" && ballot.blockHash === blockHash);
+  const voter = voters[count % voters.length];
+  if (voter !== undefined) emit(machine, { type: "fetchVotedBlock", blockHash, from: voter.from });
+  asked.set(blockHash, { count: count + 1, againMs: nowMs + options.config.resendMs });
+  return nowMs + options.config.resendMs;
+}
+
+/** FF6. A connected block of the current view has passed R2's checks of header, leader and parent's certificate, and a fast one skips
+ *  no view. Returns when to come back if the block is too early. */
+function keepIfValid(
+  machine: Machine,
+  keeping: Keeping,
+  { block, voted }: { readonly block: TreeBlock; readonly voted: Ballot },
+): number | undefined {
+  const { header } = block.proposal;
+  const parent = machine.tree.facts(header.parentHash);
+  if (parent === undefined || block.body !== "valid" || header.view !== voted.view || header.height !== voted.height) return undefined;
+  if (!mayBeFast(machine, header, parent)) return undefined;
+  const waivedInMs = block.heldSinceMs + (header.timeMs - parent.timeMs) - machine.nowMs;
+  const waitMs = Math.min(earlyByMs(header, parent, machine.wallMs), waivedInMs);
+  if (waitMs > 0) return machine.nowMs + waitMs;
+  keeping.isOwnBeaten ||= persistBeatenProof(machine);
+  const { blockHash } = block;
+  if (!validateKeep(signingState(machine, machine.view), { blockHash, isOwnBeaten: keeping.isOwnBeaten }).ok) return undefined;
+  const ballot: Ballot = { ...voted, kind: "keep" };
+  keeping.kept.set(blockHash, ballot);
+  cast(machine, ballot);
+  return undefined;
+}
+
+/** FF5: returns false unless verified signatures beat the block of our fast vote. */
+function persistBeatenProof(machine: Machine): boolean {
+  const ballot = fastVoteOf(machine.records.get(machine.view));
+  if (ballot === undefined) return false;
+  const against = new Map<ValidatorIndex, SignedVote>();
+  for (const slot of machine.votes.slotsIn(ballot.view)) {
+    if (isAgainst(slot.vote.ballot, ballot) && confirmSlot(machine, slot)) against.set(slot.vote.validator, slot.vote);
+  }
+  const proof: BeatenProof = { ballot, votes: [...against.values()], headers: twoHeadersOf(machine, ballot.blockHash) };
+  if (!hasWeightToBeat(proof, machine.options.validators)) return false;
+  // The tree also holds blocks whose signature was never checked, because a certificate named them.
+  if (!proof.headers.every((signed) => isHeaderSigned(signed, machine.options))) return false;
+  emit(machine, { type: "persistBeaten", proof });
+  return true;
+}
+
+/** The block's header and another one of its proposer and view, or none. */
+function twoHeadersOf({ tree, view }: Machine, blockHash: BlockHash): readonly SignedHeader[] {
+  const block = tree.get(blockHash);
+  const other = tree.ofView(view).find((each) => each !== block && each.proposal.header.proposer === block?.proposal.header.proposer);
+  if (block === undefined || other === undefined) return [];
+  return [block, other].map(({ proposal: { header, signature } }) => ({ header, signature }));
+}

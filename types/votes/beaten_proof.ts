@@ -1,0 +1,54 @@
+/** FF5: the signatures which prove that a block can have no fast certificate. A validator stores them before it keeps another block than
+ *  that of its fast vote (FF6). After a fork they clear it, and convict others. */
+
+import { ENDING_HEADERS } from "../blocks/block.ts";
+import { type Codec, defineCodec, ssz } from "../codec.ts";
+import { VALIDATORS_MAX } from "../limits.ts";
+import type { SignedHeader } from "./evidence.ts";
+import {
+  type Ballot,
+  ballotFromSsz,
+  ballotToSsz,
+  ballotType,
+  type SignedVote,
+  signedVoteFromSsz,
+  signedVoteToSsz,
+  signedVoteType,
+} from "./vote.ts";
+
+export interface BeatenProof {
+  /** The fast vote for the beaten block. */
+  readonly ballot: Ballot;
+  /** Timeouts of its view, and fast votes for other blocks. At most one of each validator. */
+  readonly votes: readonly SignedVote[];
+  /** Empty, or the header of the beaten block and then another one that its proposer signed for the view. */
+  readonly headers: readonly SignedHeader[];
+}
+
+const signedHeaderType = ssz.container({ header: ENDING_HEADERS.type, signature: ssz.bytes(64) }, "SignedHeader");
+const beatenProofType = ssz.container(
+  { ballot: ballotType, votes: ssz.list(signedVoteType, VALIDATORS_MAX), headers: ssz.list(signedHeaderType, 2) },
+  "BeatenProof",
+);
+
+export const beatenProofCodec: Codec<BeatenProof> = defineCodec({
+  name: "BeatenProof",
+  version: 1,
+  type: beatenProofType,
+  bytesMax: 1 + 57 + 8 + VALIDATORS_MAX * 155 + 2 * 512,
+  toSsz: ({ ballot, votes, headers }: BeatenProof) => ({
+    ballot: ballotToSsz(ballot),
+    votes: votes.map(signedVoteToSsz),
+    headers: headers.map(({ header, signature }) => ({ header: ENDING_HEADERS.toSsz(header), signature })),
+  }),
+  fromSsz: (value) => {
+    const ballot = ballotFromSsz(value.ballot);
+    const votes = value.votes.flatMap((vote) => signedVoteFromSsz(vote) ?? []);
+    const headers = value.headers.flatMap((signed) => {
+      const header = ENDING_HEADERS.fromSsz(signed.header);
+      return header === undefined ? [] : [{ header, signature: signed.signature }];
+    });
+    const isWhole = votes.length === value.votes.length && headers.length === value.headers.length && headers.length !== 1;
+    return ballot?.kind === "fastVote" && isWhole ? { ballot, votes, headers } : undefined;
+  },
+});
