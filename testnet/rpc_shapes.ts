@@ -31,6 +31,7 @@ const STATUS = [
   "whyNotFinal?",
   "memoryBytes",
   "cpuMs",
+  "fastFinality?",
 ] as const;
 const SEALING = [
   "isKeyProven",

@@ -1,6 +1,7 @@
 /** The summary of a run, which is its last line with --json. Fields may be added, but never change their meaning. */
 
 import { type CommandFailure, EXIT_CODES, type FailureCode } from "../node/command/failure.ts";
+import type { FinalityMode } from "../types/modules/fast_finality.ts";
 import type { BundleCounters } from "./builders.ts";
 import { type Histogram, percentile } from "./histogram.ts";
 import type { CatchUp, KillOneReport } from "./kill_one.ts";
@@ -37,6 +38,10 @@ export interface Summary {
     readonly unfinished: number;
   };
   readonly finalityMs: { readonly p50: number | null; readonly p99: number | null };
+  /** As the validators report it. */
+  readonly finality: FinalityMode;
+  /** The fraction of blocks with transactions that were final in two delays. 0 without fast finality; with it, null without such blocks. */
+  readonly fastShare: number | null;
   /** Undefined without --sealed. */
   readonly sealed: SealedSummary | undefined;
   /** Undefined without --builders. */
@@ -159,6 +164,7 @@ export function summaryOf(result: RunResult): Summary {
     blocks: agreement?.comparedBlocks ?? 0,
     transactions: transactionsOf(result),
     finalityMs: quantilesOf(monitor?.finality),
+    ...fastShareOf(monitor),
     sealed: sealedOf(result),
     builders: buildersOf(result),
     ...Object.fromEntries([...(result.moduleReports ?? [])].map(([name, { summary }]) => [name, summary])),
@@ -191,6 +197,8 @@ export function describeSummary(summary: Summary, moduleReports: ReadonlyMap<str
     `  ${summary.txPerSecond} tx/s, ${summary.operationsPerSecond} operations/s, ${summary.payloadMBPerSecond} MB/s; finality p50 ${summary.finalityMs.p50 ?? "–"} ms, p99 ${summary.finalityMs.p99 ?? "–"} ms`,
   ];
   const { killOne, catchUp, sealed, builders } = summary;
+  if (summary.finality === "fast")
+    lines.push(`  fast finality: ${percentOf(summary.fastShare)} of the blocks with transactions were final in two message delays`);
   if (sealed !== undefined) {
     lines.push(
       `  sealed: ${sealed.submitted} submitted, ${sealed.ordered} ordered, ${sealed.opened} opened, ${sealed.failed} failed, ${sealed.refused} refused, ${sealed.unfinished} unfinished; ${sealed.perSecond}/s, ${sealed.operationsPerSecond} operations/s`,
@@ -210,6 +218,14 @@ export function describeSummary(summary: Summary, moduleReports: ReadonlyMap<str
   if (cpu !== "") lines.push(`  CPU of each validator: ${cpu}; memory: ${memory}`);
   return lines.join("\n");
 }
+
+function fastShareOf(monitor: Monitor | undefined): Pick<Summary, "finality" | "fastShare"> {
+  const counts = monitor?.usage.fastFinality;
+  if (counts === undefined) return { finality: "standard", fastShare: 0 };
+  return { finality: "fast", fastShare: counts.blocks === 0 ? null : rounded(counts.fastBlocks / counts.blocks, 4) };
+}
+
+const percentOf = (share: number | null): string => (share === null ? "–" : `${(100 * share).toFixed(1)} %`);
 
 function sealedOf(result: RunResult): SealedSummary | undefined {
   const { options, monitor, sealedCounters, measured } = result;
@@ -238,7 +254,7 @@ function sealedOf(result: RunResult): SealedSummary | undefined {
 function describeBuilders(builders: BuildersSummary): readonly string[] {
   const { bundles, bidToProposalMs, killed } = builders;
   const shares = Object.entries(builders.blocksByBuilder).map(([account, count]) => `${count} by ${account.slice(0, 8)}`);
-  const share = builders.builtShare === null ? "–" : `${(100 * builders.builtShare).toFixed(1)} %`;
+  const share = percentOf(builders.builtShare);
   const lines = [
     `  blocks: ${[...shares, `${builders.blocksBySelf} by their proposers`].join(", ")}; ${share} built${killed === undefined ? "" : " before they were killed"}; ${builders.bids} bids, ${builders.paid} paid; bid to proposal p50 ${bidToProposalMs.p50 ?? "–"} ms, p99 ${bidToProposalMs.p99 ?? "–"} ms`,
     `  bundles: ${bundles.submitted} submitted, ${bundles.refused} refused, ${bundles.transactionsIncluded} transactions of them included`,

@@ -1,4 +1,4 @@
-/** Measures CPU, memory and views of each validator over an interval. A validator's CPU clock starts at zero when it restarts. */
+/** Measures CPU, memory, views and fast blocks of each validator over an interval. Its counters start at zero when it restarts. */
 
 import type { ValidatorStatus } from "./rpc_shapes.ts";
 
@@ -15,12 +15,16 @@ export interface Usage {
   readonly validators: readonly ValidatorUsage[];
   /** Mean CPU time that one validator spends on one view, in ms; undefined before the first view has passed. */
   readonly cpuMsPerView: number | undefined;
+  /** Summed over the validators. Undefined while none of them has fast finality. */
+  readonly fastFinality: ValidatorStatus["fastFinality"];
 }
 
 interface Sample {
   readonly atMs: number;
   readonly cpuMs: number;
   readonly view: number;
+  readonly blocks: number;
+  readonly fastBlocks: number;
 }
 
 interface Tally {
@@ -32,12 +36,16 @@ interface Tally {
   memoryLastBytes: number;
 }
 
+const NO_BLOCKS = { blocks: 0, fastBlocks: 0 };
+
 export function createUsage(): Usage {
   const tallies = new Map<number, Tally>();
+  let fast: { blocks: number; fastBlocks: number } | undefined;
 
   return {
     update(validator, status, nowMs) {
-      const sample: Sample = { atMs: nowMs, cpuMs: status.cpuMs, view: status.view };
+      const sample: Sample = { atMs: nowMs, cpuMs: status.cpuMs, view: status.view, ...(status.fastFinality ?? NO_BLOCKS) };
+      if (status.fastFinality !== undefined) fast ??= { ...NO_BLOCKS };
       const tally = tallies.get(validator);
       if (tally === undefined) {
         const memory = status.memoryBytes;
@@ -45,10 +53,14 @@ export function createUsage(): Usage {
         return;
       }
       // The interval around a restart is not counted.
-      if (sample.cpuMs >= tally.last.cpuMs) {
+      if (sample.cpuMs >= tally.last.cpuMs && sample.blocks >= tally.last.blocks) {
         tally.watchedMs += sample.atMs - tally.last.atMs;
         tally.cpuMs += sample.cpuMs - tally.last.cpuMs;
         tally.views += Math.max(0, sample.view - tally.last.view);
+        if (fast !== undefined) {
+          fast.blocks += sample.blocks - tally.last.blocks;
+          fast.fastBlocks += sample.fastBlocks - tally.last.fastBlocks;
+        }
       }
       tally.last = sample;
       tally.memoryLastBytes = status.memoryBytes;
@@ -61,6 +73,9 @@ export function createUsage(): Usage {
         memoryFirstBytes: tally.memoryFirstBytes,
         memoryLastBytes: tally.memoryLastBytes,
       }));
+    },
+    get fastFinality() {
+      return fast;
     },
     get cpuMsPerView() {
       let cpuMs = 0;

@@ -18,6 +18,7 @@ import { createBodies } from "./blocks/bodies.ts";
 import { createCatchUp } from "./blocks/catch_up_state.ts";
 import { createCheckpointWalk } from "./blocks/checkpoint.ts";
 import { createExecution } from "./blocks/execution.ts";
+import { FastCounts } from "./blocks/fast_counts.ts";
 import { createParser } from "./blocks/parse.ts";
 import { createPendingWork } from "./blocks/pending_work.ts";
 import { laneBlockOf, parseBody, proposalOf, type RecoveredReplica } from "./blocks/recovery.ts";
@@ -174,6 +175,7 @@ function createBlocks(
       isPooled: (hash, which) =>
         (which === "open" ? pool : sealing?.pool)?.has(hash) === true || (which === "open" && epochs?.answers.has(hash) === true),
     }),
+    fastCounts: new FastCounts(() => application.query("fastFromHeight")),
     tipView: View.ZERO,
     certifiedTip: undefined,
     hasDiverged: false,

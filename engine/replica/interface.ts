@@ -279,6 +279,8 @@ export interface ReplicaStatus {
   readonly votesHeld: number;
   /** The blocks that we proposed without a bid since the start, by reason. */
   readonly selfBuilt: Readonly<Record<SelfBuildReason, number>>;
+  /** With fast finality: the final blocks with transactions since the start, and those of them that their own FC made final. */
+  readonly fastFinality?: { readonly blocks: number; readonly fastBlocks: number } | undefined;
   readonly isCatchingUp: boolean;
   /** E25: pages of headers that have led down from the checkpoint. Catching up may be busy with them for long before any block is executed. */
   readonly checkpointPages: number;

@@ -313,8 +313,10 @@ function perform(context: Context, effect: ConsensusEffect): void {
       return sendRequest(context, { request: { type: "timeoutCertificates", fromView, toView }, candidates: [], blockHash: undefined });
     }
     case "committed":
+      context.blocks.fastCounts.note([effect], undefined);
       return executeCommitted(context, effect);
     case "finalize":
+      context.blocks.fastCounts.note(effect.blocks, effect.certificate);
       return queueFinal(context, effect);
     case "behind":
       return onBehind(context, effect.certificate);

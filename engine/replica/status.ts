@@ -39,6 +39,7 @@ export function statusOf(context: Context): ReplicaStatus {
     urgent: { waiting: context.urgent.count, ...context.urgent.totals },
     votesHeld: status.votesHeld,
     selfBuilt: { ...context.builders.selfBuilt },
+    fastFinality: context.blocks.fastCounts.totals,
     isCatchingUp,
     checkpointPages: context.blocks.checkpoint.pages,
     hasDiverged: context.blocks.hasDiverged,

@@ -236,6 +236,7 @@ export const LONG_TESTS: readonly string[] = [
   "test/testnet/export/engines.test.ts",
   "test/testnet/export/export.test.ts",
   "test/testnet/facts/fact_checker.test.ts",
+  "test/testnet/fast_finality.test.ts",
   "test/testnet/flood.test.ts",
   "test/testnet/receipts.test.ts",
   "test/testnet/released_networks.test.ts",

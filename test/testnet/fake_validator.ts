@@ -29,6 +29,7 @@ export interface FakeStatus {
   readonly counts: readonly number[];
   readonly sealing?: Readonly<Record<string, unknown>>;
   readonly builders?: Readonly<Record<string, unknown>>;
+  readonly fastFinality?: { readonly blocks: number; readonly fastBlocks: number };
 }
 
 export interface FakeValidator {

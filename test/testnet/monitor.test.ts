@@ -186,3 +186,21 @@ t.test("summaryOf: builders, blocks by whom, what they paid, how long bids waite
   t.match(describeSummary(alive), /60\.0 % built; 9 bids/);
   t.match(describeSummary(summary), /killed at height 4; 2 blocks became final without them, 2 views lost/);
 });
+
+t.test("createMonitor: fast blocks are added up over validators, without those before a reset and around a restart", async (t) => {
+  const { fakes, monitor } = await start(t, 2);
+  const report = (validator: 0 | 1, blocks: number, fastBlocks: number) => {
+    fakes[validator].status = { ...fakes[validator].status, fastFinality: { blocks, fastBlocks } };
+    return monitor.sample();
+  };
+  await monitor.sample();
+  t.equal(monitor.usage.fastFinality, undefined);
+  await report(0, 10, 1);
+  monitor.resetMeasures();
+  await monitor.sample();
+  await report(0, 20, 10);
+  await report(1, 5, 4);
+  await report(0, 2, 2);
+  await report(0, 3, 3);
+  t.same(monitor.usage.fastFinality, { blocks: 16, fastBlocks: 14 });
+});

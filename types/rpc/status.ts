@@ -63,6 +63,11 @@ export const sealingStatus = t.object({
   opening: durations,
 });
 
+const fastFinality = t.object({
+  blocks: count.describe("final blocks with transactions, except those from catch-up"),
+  fastBlocks: count.describe("those of them that were final in two message delays"),
+});
+
 export const buildersStatus = t.object({
   links: count.describe("builders with a working link"),
   bidsReceived: count,
@@ -114,6 +119,7 @@ export const statusRoute = defineRoute({
       waitingFor: t.string.describe("what finality waits for, for programs"),
       whyNotFinal: t.nullable(t.string).describe("the same for people; null: nothing waits"),
       finality: durations,
+      fastFinality: t.optional(fastFinality).describe("only once fast finality is on; counted since the node started"),
       sealing: t.nullable(sealingStatus).describe("null: the chain takes no sealed transactions"),
       builders: t.nullable(buildersStatus).describe("null: the chain takes no builders"),
       sharedChecks: t.optional(sharedChecks).describe("only on a node that shares signature checks"),

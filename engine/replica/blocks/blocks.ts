@@ -8,6 +8,7 @@ import type { Bodies, Body } from "./bodies.ts";
 import type { CatchUp } from "./catch_up_state.ts";
 import type { CheckpointWalk } from "./checkpoint.ts";
 import type { Execution } from "./execution.ts";
+import type { FastCounts } from "./fast_counts.ts";
 import type { PendingWork } from "./pending_work.ts";
 import type { SyncPeers } from "./sync_peers.ts";
 import type { TransactionCache } from "./transaction_cache.ts";
@@ -36,6 +37,7 @@ export interface Blocks {
   readonly retained: BlockHash[];
   /** Recently finalized transaction hashes, so that late gossip does not order them again. */
   readonly recentlyFinal: RecentHashes<TransactionHash>;
+  readonly fastCounts: FastCounts;
   readonly work: PendingWork;
   tipView: View;
   certifiedTip: { readonly view: View; readonly blockHash: BlockHash } | undefined;

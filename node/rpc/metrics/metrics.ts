@@ -96,12 +96,15 @@ function readingsOf(core: NodeCore): readonly (readonly [name: string, help: str
 
 /** Counters since the process started. */
 function totalsOf(core: NodeCore): ReturnType<typeof readingsOf> {
+  const fast = () => core.replica.fastFinality;
   const executed = [
     ["transactions", "Transactions executed here, not counting those in bundles.", () => core.views.transactionCount],
     ["sealed_transactions", "Sealed transactions executed here, not counting those in bundles.", () => core.views.sealedCount],
     ["urgent_transactions", "Transactions from clients and peers that became urgent here.", () => core.replica.urgent.admitted],
     ["urgent_demoted", "Urgent transactions that were replaced or lost their effect while they waited.", () => core.replica.urgent.demoted],
     ["urgent_past_limit", "Urgent transactions that were admitted while admission control was refusing.", () => core.urgentPastLimit()],
+    ["fast_finality_blocks", "With fast finality: final blocks with transactions, except from catch-up.", () => fast()?.blocks],
+    ["fast_finality_fast_blocks", "With fast finality: blocks with transactions that were final in two delays.", () => fast()?.fastBlocks],
   ] as const;
   if (core.builtBlocks === undefined) return executed;
   return [

@@ -74,6 +74,7 @@ function statusOf(core: NodeCore, ofModules: Pick<Status, "markets" | "otherMark
     waitingFor: replica.waitingFor,
     whyNotFinal: whyNotFinalOf(core),
     finality: core.finality,
+    fastFinality: replica.fastFinality,
     sealing: sealingStatusOf(core),
     builders: buildersStatusOf(core),
     sharedChecks: sharedChecksOf(core),
