@@ -6,6 +6,7 @@ import { areVotesConflicting } from "../crypto/evidence.ts";
 import { Height, ZERO_HASH } from "../types/ids.ts";
 import { FUTURE_VIEWS_MAX } from "../types/limits.ts";
 import type { Sender } from "../types/sender.ts";
+import { isFastKind } from "../types/votes/fast_finality.ts";
 import { Signers } from "../types/votes/validator_set.ts";
 import { type Ballot, type SignedVote, VOTE_KINDS } from "../types/votes/vote.ts";
 import { certifyVotes } from "./certificate_flow.ts";
@@ -58,7 +59,7 @@ function fillSlot(machine: Machine, from: Sender, vote: SignedVote): Slot | unde
   if (known !== undefined) {
     // FF7 asks the sender for the block, so a relayer that came first must not hide the voter.
     if (direct) known.from = from;
-    if (!areVotesConflicting(known.vote, vote)) return undefined;
+    if (!isEvidence(machine, known.vote, vote)) return undefined;
     return resolveConflict(machine, known, { vote, from, isVerified: false });
   }
   if (!direct && isCertificateHeld(machine, ballot)) return undefined;
@@ -99,9 +100,15 @@ function verifySlot(machine: Machine, slot: Slot): boolean {
 function oppositeSlot(machine: Machine, vote: SignedVote): Slot | undefined {
   for (const kind of VOTE_KINDS) {
     const other = machine.votes.slot(kind, vote.ballot.view, vote.validator);
-    if (other !== undefined && areVotesConflicting(other.vote, vote)) return other;
+    if (other !== undefined && isEvidence(machine, other.vote, vote)) return other;
   }
   return undefined;
+}
+
+/** FF15: a validator is accused only once, so a pair that the chain does not take yet would shield it from slashing. */
+function isEvidence({ options }: Machine, first: SignedVote, second: SignedVote): boolean {
+  if (!areVotesConflicting(first, second)) return false;
+  return options.fastFromHeight?.() !== undefined || ![first, second].some(({ ballot }) => isFastKind(ballot.kind));
 }
 
 /** True if further votes for this ballot can add nothing. */

@@ -1,7 +1,7 @@
 /** The rejections that ingress produces itself, and which rejections are the fault of the peer that sent the transaction. */
 
 import { SEALED_REFUSALS } from "../../engine/mempool/refusals.ts";
-import { MEMBERS_NOT_YET } from "../../engine/replica/epochs/before_members.ts";
+import { FAST_FINALITY_OFF, MEMBERS_NOT_YET } from "../../engine/replica/epochs/before_members.ts";
 import type { Refusal } from "../../types/application.ts";
 import type { TransactionHash } from "../../types/ids.ts";
 import { MEMBERS_OFF } from "../../types/members/members.ts";
@@ -39,10 +39,11 @@ export const FAULT_CODES: ReadonlySet<string> = new Set([
   "feeTooLow",
 ]);
 
-/** E45: rejections that we may excuse, but that a node of an earlier release, or one that knows of no members, penalizes. A message that
+/** E45, FF15: rejections that we may excuse, but that a node of an earlier release, or one that knows of no members, penalizes. A message that
  *  holds such a transaction is not forwarded, or its sender could have us banned. */
 export const UNFORWARDED_CODES: ReadonlySet<string> = new Set([
   MEMBERS_OFF.code,
   MEMBERS_NOT_YET.code,
+  FAST_FINALITY_OFF.code,
   SEALED_REFUSALS.wrongSealingKey.code,
 ]);

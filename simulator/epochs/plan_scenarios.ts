@@ -1,23 +1,26 @@
-/** Scenarios in which an upgrade plan gives a running chain members, builders or epoch rules 2 (E45). */
+/** Scenarios in which an upgrade plan gives a running chain members, builders, epoch rules 2 (E45) or fast finality (FF15). */
 
 import { plannedModuleOf } from "../../crypto/table_proof.ts";
 import { TRANSACTION_KINDS } from "../../types/application.ts";
 import { assert } from "../../types/assert.ts";
-import { Height } from "../../types/ids.ts";
+import { type BlockHash, Epoch, Height, View } from "../../types/ids.ts";
 import type { Values } from "../../types/modules/declaration.ts";
+import { fastFinality } from "../../types/modules/fast_finality.ts";
 import { type PlannedModule, planOperations, planSigningBytes } from "../../types/modules/upgrade_plan.ts";
 import { buildTransaction } from "../../types/transactions/transaction.ts";
+import { timeoutBallot } from "../../types/votes/vote.ts";
+import { signVote } from "../cluster/signing.ts";
 import { BUILDER_BOND_MIN } from "../workload/genesis.ts";
 import type { EpochScenario, Stage } from "./scenario.ts";
+import { accusationOf, nodeOf, type Script, scripted } from "./slashing.ts";
 import { onFinal } from "./staging.ts";
 import { askTooEarly, BYZANTINE, replaceAfterSwitch, SWITCH_HEIGHT } from "./switch_scenarios.ts";
 
 const PAYER = 2;
 
-/** Three of the four validators sign a plan for SWITCH_HEIGHT that names the scenario's members, and its builders if it has some. */
-function submitPlan(stage: Stage): void {
-  const { chainId, ed25519, ed25519SecretKeys, modules, scenario } = stage.cluster.world;
-  const signBy = (node: number, message: Uint8Array): Uint8Array => ed25519.sign(ed25519SecretKeys[node] as Uint8Array, message);
+/** The entries for the scenario's members, and for its builders if it has some. */
+function plannedMembersOf(stage: Stage): readonly PlannedModule[] {
+  const { modules, scenario } = stage.cluster.world;
   const planned = (name: string, parameters: Values): PlannedModule => {
     const api = modules.find((module) => module.name === name)?.state?.api;
     assert(api !== undefined, "the simulator has the modules that the plan names");
@@ -25,8 +28,15 @@ function submitPlan(stage: Stage): void {
   };
   const members = planned("members", { bondMin: 0n, ...scenario.members?.parameters });
   const builders = scenario.builders === undefined ? [] : [planned("builders", { bondMin: BUILDER_BOND_MIN })];
-  const plan = { name: "upgrade", sequence: 1, height: SWITCH_HEIGHT, modules: [members, ...builders] };
-  const signatures = [0, 1, 2].map((node) => ({
+  return [members, ...builders];
+}
+
+/** All validators but the last sign a plan for SWITCH_HEIGHT. */
+function submitPlan(stage: Stage, modules: readonly PlannedModule[]): void {
+  const { chainId, ed25519, ed25519SecretKeys, genesis } = stage.cluster.world;
+  const signBy = (node: number, message: Uint8Array): Uint8Array => ed25519.sign(ed25519SecretKeys[node] as Uint8Array, message);
+  const plan = { name: "upgrade", sequence: 1, height: SWITCH_HEIGHT, modules };
+  const signatures = genesis.validators.slice(0, -1).map((_, node) => ({
     publicKey: stage.accountOf(node),
     signature: signBy(node, planSigningBytes(chainId, plan)),
   }));
@@ -55,9 +65,23 @@ function joinLate(stage: Stage): void {
 }
 
 function playPlan(stage: Stage): void {
-  submitPlan(stage);
+  submitPlan(stage, plannedMembersOf(stage));
   replaceAfterSwitch(stage);
 }
+
+/** FF11: a timeout and a fast vote of the Byzantine validator in one view. */
+function fastPairOf({ cluster: { world } }: Stage, view: View) {
+  const timeout = timeoutBallot(Epoch.ZERO, view);
+  const fastVote = { ...timeout, kind: "fastVote", height: Height.of(1), blockHash: "ee".repeat(32) as BlockHash } as const;
+  return { type: "doubleVote", first: signVote(world, BYZANTINE, timeout), second: signVote(world, BYZANTINE, fastVote) } as const;
+}
+
+const equivocatesAfterPlan: Script = function* (stage, { votes }) {
+  yield () => (votes[0]?.at(-1)?.ballot.height ?? 0) > SWITCH_HEIGHT + 10;
+  const { first, second } = fastPairOf(stage, View.of(nodeOf(stage, 0).status.view + 3));
+  for (const vote of [first, second]) stage.cluster.transmit(BYZANTINE, 0, { type: "vote", vote });
+  yield () => stage.epochOf(0) === 1;
+};
 
 const BY_PLAN = { seats: 4, epochs: 1, isActivatedByPlan: true } as const;
 
@@ -119,6 +143,22 @@ export const PLAN_SCENARIOS: readonly EpochScenario[] = [
           if (bytes[0] === TRANSACTION_KINDS.readinessProof) proofs.add(bytes.join());
       });
       stage.expect("A quorum of the next set has proved its readiness.", () => proofs.size >= 3);
+    },
+  },
+  {
+    name: "fast-finality-by-plan",
+    about: "Below the plan for fast finality, no pool and no block takes evidence with a fast vote. Above it, such evidence slashes.",
+    seats: 5,
+    nodes: 5,
+    epochs: 1,
+    snapshotBlocks: 1,
+    liars: [BYZANTINE],
+    play(stage) {
+      const { set } = stage.cluster.world.validators;
+      submitPlan(stage, [plannedModuleOf(fastFinality)]);
+      askTooEarly(stage, "fastFinalityOff", accusationOf(stage, { by: 1, evidence: fastPairOf(stage, View.of(1)), set }));
+      restartAroundPlan(stage);
+      scripted(equivocatesAfterPlan, [BYZANTINE])(stage);
     },
   },
 ];

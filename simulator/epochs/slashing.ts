@@ -87,16 +87,23 @@ export function doubleVoteOf({ cluster }: Stage, { votes }: Seen, node: number):
   return { type: "doubleVote", first, second: signVote(cluster.world, node, { ...first.ballot, blockHash: "ee".repeat(32) as BlockHash }) };
 }
 
-/** Submits a report, signed by node `by`, to node `to`. */
-export function accuse(
-  stage: Stage,
-  shown: { readonly by: number; readonly to: number; readonly evidence: Evidence; readonly set: ValidatorSet },
-): void {
+interface Shown {
+  readonly by: number;
+  readonly evidence: Evidence;
+  readonly set: ValidatorSet;
+}
+
+/** A report that node `by` has signed. */
+export function accusationOf(stage: Stage, { by, evidence, set }: Shown): Uint8Array {
   const { chainId, ed25519, ed25519SecretKeys } = stage.cluster.world;
-  const { by, to, evidence, set } = shown;
   const unsigned = { chainId, key: stage.accountOf(by), content: { type: "accusation", evidence, set } } as const;
   const signature = ed25519.sign(ed25519SecretKeys[by] as Uint8Array, reportSigningBytes(unsigned));
-  nodeOf(stage, to).submit(reportCodec.encode({ ...unsigned, signature }), 0);
+  return reportCodec.encode({ ...unsigned, signature });
+}
+
+/** Submits such a report to node `to`. */
+export function accuse(stage: Stage, shown: Shown & { readonly to: number }): void {
+  nodeOf(stage, shown.to).submit(accusationOf(stage, shown), 0);
 }
 
 /** The member's owner requests a rotation to the keys and current store of `node`. */

@@ -8,9 +8,8 @@ export const SWITCH_HEIGHT = 40;
 export const BYZANTINE = 3;
 
 /** A node that does not know of the switch could not read such a block. */
-export function askTooEarly(stage: Stage, code: string): void {
+export function askTooEarly(stage: Stage, code: string, request = stage.requestOf(1, { type: "leave" })): void {
   const { cluster, after, expect } = stage;
-  const request = stage.requestOf(1, { type: "leave" });
   const transactionHashes = [hashTransaction(request)];
   const bodyRoot = bodyRootOf(transactionHashes);
   let [isProposed, isFinal, isRefused] = [false, false, false];
@@ -25,7 +24,7 @@ export function askTooEarly(stage: Stage, code: string): void {
     isRefused ||= fact.type === "answered" && fact.refusal?.code === code;
     isFinal ||= fact.type === "finalized" && fact.blocks.some(({ header }) => header.bodyRoot === bodyRoot);
   });
-  expect("Before the switch, a member's request is refused, and so is a block with it.", () => isRefused && isProposed && !isFinal);
+  expect("Before the switch, the transaction is refused, and so is a block with it.", () => isRefused && isProposed && !isFinal);
 }
 
 export function replaceAfterSwitch(stage: Stage): void {

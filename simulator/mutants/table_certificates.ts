@@ -94,8 +94,8 @@ export const CERTIFICATE_MUTANTS: readonly Mutant[] = [
     rule: "R10",
     class: "quorum",
     file: "consensus/vote_flow.ts",
-    find: "    if (!areVotesConflicting(known.vote, vote)) return undefined;\n    return resolveConflict(machine, known, { vote, from, isVerified: false });",
-    replace: "    if (areVotesConflicting(known.vote, vote)) return resolveConflict(machine, known, { vote, from, isVerified: false });",
+    find: "    if (!isEvidence(machine, known.vote, vote)) return undefined;\n    return resolveConflict(machine, known, { vote, from, isVerified: false });",
+    replace: "    if (isEvidence(machine, known.vote, vote)) return resolveConflict(machine, known, { vote, from, isVerified: false });",
     what: "A vote that arrives twice counts twice.",
     failure: 6,
     also: [

@@ -227,7 +227,7 @@ export const VOTE_MUTANTS: readonly Mutant[] = [
     rule: "R12",
     class: "evidence",
     file: VOTES,
-    find: "areVotesConflicting(other.vote, vote)",
+    find: "isEvidence(machine, other.vote, vote)",
     replace: 'kind === "vote" && vote.ballot.kind === "timeout"',
     what: "A vote and a timeout of one view, which R5 allows, are taken for a fault.",
   },

@@ -297,3 +297,13 @@ t.test("heardFrom and status: who spoke lately, and what is missing", async (t) 
   driver.certify(ballotOf("commit", first));
   t.match(driver.core.status, { waitingFor: "idle", awaitedVotes: undefined });
 });
+
+t.test("FF15: without fast finality a pair with a fast vote is no evidence, and does not shield its signer", async (t) => {
+  const evidenceOf = (driver: ReturnType<typeof createDriver>) => {
+    for (const ballot of [ballotOf("fastVote", first), ballotOf("fastVote", other), timeoutOf(1), ballotOf("commit", first)])
+      driver.vote(3, ballot);
+    return of(driver.effects, "persistEvidence").map(({ evidence }) => [evidence.first.ballot.kind, evidence.second.ballot.kind]);
+  };
+  t.same(evidenceOf(createDriver()), [["timeout", "commit"]]);
+  t.same(evidenceOf(createDriver({ fastFromHeight: 0 })), [["fastVote", "fastVote"]]);
+});

@@ -22,7 +22,7 @@ import { domainOf } from "../../../types/votes/signing.ts";
 import type { ValidatorSet } from "../../../types/votes/validator_set.ts";
 import type { Carried } from "../blocks/pending_work.ts";
 import { armTimer, type Context } from "../context.ts";
-import { isBeforeMembers } from "./before_members.ts";
+import { isBeforeMembers, refusalBeforeMembers } from "./before_members.ts";
 import type { Reports, Suites } from "./epochs.ts";
 
 const NOT_TAKEN: Refusal = {
@@ -105,7 +105,8 @@ function send(context: Context, content: ReportContent): void {
   if (isHeld(context, unsigned)) return;
   const report = { ...unsigned, signature: epochs.own.sign(reportSigningBytes(unsigned)) };
   const parsed = context.parse(reportCodec.encode(report));
-  if (!parsed.ok || admitReport(context, parsed.transaction, report) !== undefined) return;
+  if (!parsed.ok || refusalBeforeMembers(application, parsed.transaction) !== undefined) return;
+  if (admitReport(context, parsed.transaction, report) !== undefined) return;
   outbox.effects.push({ type: "gossipTransactions", transactions: [parsed.transaction.bytes] });
   republisher.note(parsed.transaction.hash, nowMs);
   armTimer(context, "republish", config.republishMs);

@@ -162,7 +162,7 @@ t.test("what is being checked: brought again by peers, a request or a client, ch
 });
 
 t.test("E45: what other nodes may penalize is not forwarded beside a valid transaction, and costs its sender nothing", async (t) => {
-  for (const code of [MEMBERS_OFF.code, MEMBERS_NOT_YET.code, "wrongSealingKey"]) {
+  for (const code of [MEMBERS_OFF.code, MEMBERS_NOT_YET.code, "fastFinalityOff", "wrongSealingKey"]) {
     const refusal: Refusal = { code, canRetry: false, advice: "" };
     const { ingress, hashes, penalties } = bench({
       refusalOf: ({ hash }) => (hash === hashOf(9) ? refusal : undefined),
