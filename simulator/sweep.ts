@@ -8,7 +8,7 @@ import type { Violation } from "./checks/checker.ts";
 import type { JunitCase } from "./report/junit.ts";
 import { failureWithoutRun, type RunOptions, type RunResult, runScenario, ScenarioError } from "./run.ts";
 import type { Scenario } from "./scenario/manifest.ts";
-import { COVERAGE_POINTS, type CoveragePoint, mergeCoverage } from "./trace/coverage.ts";
+import { type CoveragePoint, mergeCoverage, unreachedIn } from "./trace/coverage.ts";
 
 export interface SweepCase {
   /** "seed 7", or the file's name. */
@@ -73,7 +73,7 @@ export function createSweep(options: RunOptions): Sweep {
       return coverage;
     },
     get unreached() {
-      return unreachedIn(coverage);
+      return unreachedIn(coverage).map(({ point }) => point);
     },
     get exitCode() {
       return exitCodeOf(failures);
@@ -107,7 +107,7 @@ export function createSweep(options: RunOptions): Sweep {
         eventsPerSecond: Math.round(events / Math.max(wallSeconds, 0.001)),
         // For several runs, a hash over their trace hashes in order.
         traceHash: digest,
-        unreached: unreachedIn(coverage),
+        unreached: unreachedIn(coverage).map(({ point }) => point),
       };
     },
   };
@@ -122,10 +122,6 @@ function runOrCrash(scenario: Scenario, options: RunOptions): RunResult {
     const text = error instanceof Error ? (error.stack ?? error.message) : String(error);
     return failureWithoutRun({ invariant: "noCrash", kind: "crash", atUs: 0, validators: [], detail: `The run itself failed: ${text}` });
   }
-}
-
-function unreachedIn(coverage: ReadonlyMap<CoveragePoint, number>): readonly CoveragePoint[] {
-  return COVERAGE_POINTS.map(({ point }) => point).filter((point) => (coverage.get(point) ?? 0) === 0);
 }
 
 /** The most severe failure decides the exit code. */

@@ -1,4 +1,4 @@
-/** Agreement: all honest validators and all valid commit certificates (CCs) name the same final block at each height (R7). Each
+/** Agreement: all honest validators and all valid CCs and FCs name the same final block at each height (R7). Each
  *  validator's final chain grows one height at a time, is written before it is reported (R9), and resumes after a restart from what was
  *  synced. */
 
@@ -43,7 +43,9 @@ export function createAgreementChecker({ honest, weights }: Pick<CheckedCluster,
       if (height !== own.savedHeight + 1) return refuse(`right after height ${own.savedHeight}`);
       own.savedHeight = height;
       const { ballot } = certificate;
-      const isProof = ballot.kind === "commit" && ballot.height >= height && (ballot.height > height || ballot.blockHash === blockHash);
+      // The weight of an FC depends on its epoch, so finality_proofs.ts checks it.
+      const isFinalityKind = ballot.kind === "commit" || ballot.kind === "fastVote";
+      const isProof = isFinalityKind && ballot.height >= height && (ballot.height > height || ballot.blockHash === blockHash);
       if (!isProof) return refuse("with a certificate that is no CC of it or of a descendant");
     }
     if (outlastsPowerCut(durable)) own.lastingHeight = own.savedHeight;
@@ -106,9 +108,9 @@ function violationOf(conflict: FinalConflict, atUs: number): Violation {
 
 /** Describes two conflicting final blocks of one height. */
 export function describeConflict({ height, first, second }: FinalConflict): string {
-  const say = ({ blockHash, validator, certificateView }: FinalClaim): string =>
-    certificateView === undefined
+  const say = ({ blockHash, validator, proof }: FinalClaim): string =>
+    proof === undefined
       ? `validator ${validator} has block ${brief(blockHash)} as final`
-      : `validator ${validator} shows the CC of view ${certificateView} for block ${brief(blockHash)}`;
+      : `validator ${validator} shows the ${proof} for block ${brief(blockHash)}`;
   return `At height ${height}, ${say(first)} and ${say(second)}.`;
 }

@@ -6,6 +6,7 @@ import type { Scenario } from "../scenario/manifest.ts";
 import { createAgreementChecker, createConflictChecker } from "./agreement.ts";
 import { createAncestryChecker } from "./ancestry.ts";
 import { createAttributionChecker, type Offence } from "./attribution.ts";
+import { createBeatenProofsChecker } from "./beaten_proofs.ts";
 import { createBidsChecker } from "./bids.ts";
 import { createBoundariesChecker } from "./boundaries.ts";
 import { createBoundsChecker } from "./bounds.ts";
@@ -19,9 +20,11 @@ import { createDeltaStepsChecker } from "./delta_steps.ts";
 import { createDoubleSignCheckChecker } from "./double_sign_check.ts";
 import { createEavesdropper } from "./eavesdropper.ts";
 import { createEvidenceKeptChecker } from "./evidence_kept.ts";
+import { createFastBlocksChecker } from "./fast_blocks.ts";
 import { createFeesChecker } from "./fees.ts";
 import { createFinalChain, type FinalChain } from "./final_chain.ts";
 import { createFinalClaims } from "./final_claims.ts";
+import { createFinalityProofsChecker } from "./finality_proofs.ts";
 import { createForeignSignaturesChecker } from "./foreign_signatures.ts";
 import { createGrowthChecker } from "./growth.ts";
 import { createJustificationChecker } from "./justification.ts";
@@ -94,7 +97,9 @@ export function createCheckers({
     createFeesChecker(cluster, scenario),
     createOrderedAgainChecker(cluster),
     ...(scenario.markets?.flood === true && isUndisturbed && scenario.byzantine.length === 0 ? [createUrgentChecker()] : []),
-    ...(scenario.protocol.sharedChecks === undefined || scenario.application === "null" ? [] : [createNoForgeryChecker(cluster)]),
+    ...((scenario.protocol.sharedChecks ?? scenario.finality) === undefined || scenario.application === "null"
+      ? []
+      : [createNoForgeryChecker(cluster)]),
   ];
 }
 
@@ -169,14 +174,17 @@ export function createConsensusCheckers({
     createDoubleSignCheckChecker({ ...whole, honest: loyalOf(scenario) }),
     createRecordedFirstChecker(cluster),
     createSignedOnceChecker(cluster),
+    createBeatenProofsChecker(cluster),
     createNoHonestAccusedChecker(cluster),
     createVoteSubjectsChecker(cluster, { chain, genesisTimeMs }),
     createOneCertificateChecker(shown),
     createCertificateSignersChecker(cluster, shown),
     createJustificationChecker(cluster),
+    createFastBlocksChecker(cluster, { shown, chain, fastFromHeight: () => (scenario.finality === "fast" ? 0 : undefined) }),
     createCommitExcludesTimeoutChecker(shown),
     createAncestryChecker(cluster, { shown, chain }),
     isWholeChain ? createAgreementChecker(cluster, claims) : createConflictChecker(claims),
+    createFinalityProofsChecker(cluster),
     attribution,
     createEvidenceKeptChecker(cluster),
     createTurnsChecker(cluster, chain),

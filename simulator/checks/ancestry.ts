@@ -20,8 +20,8 @@ export function createAncestryChecker(
 ): Checker {
   const { shown, chain } = sources;
   const timeouts = new RecentMap<number, true>(VIEWS_MAX);
-  /** The block that each view's QC certifies. */
-  const certified = new RecentMap<number, string>(VIEWS_MAX);
+  /** The view and hash of each block with a QC or KC. */
+  const certified = new RecentMap<string, true>(VIEWS_MAX);
   const checkedBlocks = new RecentMap<string, true>(VIEWS_MAX);
 
   function missingTimeout(header: BlockHeader): number | undefined {
@@ -60,7 +60,7 @@ export function createAncestryChecker(
       return refuse(`says that its parent is of view ${header.parentView}, which is of view ${parent.view}`);
     }
     const isOverGenesis = header.parentHash === cluster.genesisHash && header.parentView === rootViewOf(cluster);
-    if (!isOverGenesis && certified.get(header.parentView) !== header.parentHash) {
+    if (!isOverGenesis && !certified.has(`${header.parentView} ${header.parentHash}`)) {
       return refuse(`stands on ${brief(header.parentHash)} of view ${header.parentView}, and nobody ever showed a QC of that`);
     }
     const missing = missingTimeout(header);
@@ -77,7 +77,7 @@ export function createAncestryChecker(
         if (fault !== undefined) continue;
         const { kind, view, blockHash } = certificate.ballot;
         if (kind === "timeout") timeouts.set(view, true);
-        else if (certified.get(view) === undefined) certified.set(view, blockHash);
+        else certified.set(`${view} ${blockHash}`, true);
       }
       for (const block of chain.read(fact)) {
         const violation = validateFinal(block, fact.atUs);

@@ -1,15 +1,22 @@
 /** Attribution (accountable safety): whenever agreement breaks, the signatures seen so far implicate at least a third of the weight, and
  *  no honest validator. Two quorums overlap in more than a third, so the two conflicting certificates identify the offenders: CC against
- *  CC or QC against CC of one view, or CC(v) against the TC(v) that a later chain needed. R8, R12. */
+ *  CC or QC against CC of one view, or CC(v) against the TC(v) that a later chain needed. An FC counts like a CC, except against a
+ *  KC of another block, where no pair of ballots need be evidence. R8, R12, FF11. */
 
+import { hashHeader } from "../../crypto/hashes.ts";
+import type { Durable } from "../../engine/replica/interface.ts";
+import type { BlockHeader } from "../../types/blocks/block.ts";
 import type { Ballot } from "../../types/votes/vote.ts";
+import { areEvidence, isGivingUp, isVote } from "../trace/ballot_kinds.ts";
 import type { Fact } from "../trace/facts.ts";
 import { RecentMap } from "../trace/recent_map.ts";
 import { describeConflict } from "./agreement.ts";
+import { isAgainst } from "./beaten_proofs.ts";
 import type { CheckedCluster, Checker, Violation } from "./checker.ts";
 import { VIEWS_MAX } from "./checker.ts";
 import { CLAIM_FACTS, type FinalClaims, type FinalConflict } from "./final_claims.ts";
-import { createQuorum } from "./quorum.ts";
+import { createQuorum, type Quorum } from "./quorum.ts";
+import { holderOf } from "./sets.ts";
 import type { ShownCertificates } from "./shown_certificates.ts";
 import { accuserOf, brief } from "./violations.ts";
 
@@ -24,52 +31,85 @@ export interface AttributionChecker extends Checker {
   readonly offences: readonly Offence[];
 }
 
-/** The first block each validator voted and commit-voted for, and who timed out, in one view. */
+/** What was signed in one view. */
 interface Signatures {
-  readonly voted: (string | undefined)[];
-  readonly committed: (string | undefined)[];
-  readonly hasTimedOut: boolean[];
+  /** The distinct ballots of each validator. */
+  readonly ballots: Map<number, Ballot[]>;
+  /** The proposer of each header, by its hash. */
+  readonly proposers: Map<string, number>;
+  /** The blocks with an FC, and those with a KC. */
+  readonly fast: Set<string>;
+  readonly kept: Set<string>;
 }
 
 const accuse = accuserOf("attribution", "safety");
 
 export function createAttributionChecker(
-  { honest, weights, membership }: Pick<CheckedCluster, "honest" | "weights" | "membership">,
+  cluster: Pick<CheckedCluster, "honest" | "weights" | "membership">,
   sources: { readonly shown: ShownCertificates; readonly claims: FinalClaims },
 ): AttributionChecker {
+  const { honest, weights, membership } = cluster;
   const { shown, claims } = sources;
   const quorum = createQuorum(weights, membership?.seats);
   const views = new RecentMap<number, Signatures>(VIEWS_MAX);
   const offenders = new Map<number, Offence>();
+  /** Views with an FC, and a KC of another block. */
+  const contested = new Map<number, Signatures>();
   let isBroken = false;
 
-  function note(signer: number, { kind, view, blockHash }: Ballot): void {
-    let signed = views.get(view);
-    if (signed === undefined) {
-      signed = { voted: [], committed: [], hasTimedOut: [] };
-      views.set(view, signed);
+  function inView(view: number): Signatures {
+    const known = views.get(view);
+    if (known !== undefined) return known;
+    const signed: Signatures = { ballots: new Map(), proposers: new Map(), fast: new Set(), kept: new Set() };
+    views.set(view, signed);
+    return signed;
+  }
+
+  function note(signer: number, ballot: Ballot): void {
+    const { ballots } = inView(ballot.view);
+    const earlier = ballots.get(signer) ?? [];
+    if (earlier.some(({ kind, blockHash }) => kind === ballot.kind && blockHash === ballot.blockHash)) return;
+    ballots.set(signer, [...earlier, ballot]);
+    const other = offenders.has(signer) ? undefined : earlier.find((each) => areContradictory(each, ballot));
+    if (other !== undefined) offenders.set(signer, { validator: signer, view: ballot.view, what: describePair(other, ballot) });
+  }
+
+  function noteHeader({ view, proposer }: BlockHeader, blockHash: string): void {
+    inView(view).proposers.set(blockHash, holderOf(cluster, proposer));
+  }
+
+  /** Other checkers verify the signatures that an honest validator stores. */
+  function noteSaved({ blocks, beaten = [] }: Durable): void {
+    for (const { block, blockHash } of blocks) noteHeader(block.header, blockHash);
+    for (const { votes, headers } of beaten) {
+      for (const { validator, ballot } of votes) note(holderOf(cluster, validator), ballot);
+      for (const { header } of headers) noteHeader(header, hashHeader(header));
     }
-    const { voted, committed, hasTimedOut } = signed;
-    if (kind === "timeout") hasTimedOut[signer] = true;
-    else if (kind === "vote") voted[signer] ??= blockHash;
-    else committed[signer] ??= blockHash;
-    if (offenders.has(signer)) return;
-    const first = kind === "vote" ? voted[signer] : kind === "commit" ? committed[signer] : undefined;
-    const what =
-      first !== undefined && first !== blockHash ? `${kind} for both ${brief(first)} and ${brief(blockHash)}` : splitOf(signed, signer);
-    if (what !== undefined) offenders.set(signer, { validator: signer, view, what });
   }
 
   function gather(fact: Fact): void {
     if (fact.type === "signedVote") note(fact.validator, fact.vote.ballot);
-    for (const { certificate, fault } of shown.read(fact)) {
+    if (fact.type === "saved" && honest.has(fact.validator)) noteSaved(fact.durable);
+    for (const { certificate, fault, isFinality } of shown.read(fact)) {
       if (fault !== undefined) continue;
       for (const signer of quorum.signersOf(certificate.signers) ?? []) note(signer, certificate.ballot);
+      const { kind, view, blockHash } = certificate.ballot;
+      const signed = inView(view);
+      if (kind === "keep") signed.kept.add(blockHash);
+      if (kind === "fastVote" && isFinality) signed.fast.add(blockHash);
+      if (signed.fast.size > 0 && [...signed.kept].some((hash) => !signed.fast.has(hash))) contested.set(view, signed);
     }
   }
 
+  function offencesSoFar(): readonly Offence[] {
+    const all = new Map(offenders);
+    for (const [view, signed] of contested)
+      for (const offence of offencesOfKeeps(view, signed, quorum)) if (!all.has(offence.validator)) all.set(offence.validator, offence);
+    return [...all.values()].sort((left, right) => left.validator - right.validator);
+  }
+
   function validate(conflict: FinalConflict, atUs: number): Violation | undefined {
-    const offences = sorted(offenders);
+    const offences = offencesSoFar();
     const said = offences.map(({ validator, view, what }) => `${validator} (view ${view}: ${what})`).join(", ") || "nobody";
     const innocent = offences.filter(({ validator }) => honest.has(validator)).map(({ validator }) => validator);
     const weight = quorum.weightOf(offences.map(({ validator }) => validator));
@@ -91,19 +131,37 @@ export function createAttributionChecker(
       return validate(conflict, fact.atUs);
     },
     get offences() {
-      return sorted(offenders);
+      return offencesSoFar();
     },
   };
 }
 
-function splitOf({ voted, committed, hasTimedOut }: Signatures, signer: number): string | undefined {
-  const commit = committed[signer];
-  if (commit === undefined) return undefined;
-  if (hasTimedOut[signer] === true) return `commit for ${brief(commit)} and timeout`;
-  const vote = voted[signer];
-  return vote === undefined || vote === commit ? undefined : `vote for ${brief(vote)} and commit for ${brief(commit)}`;
+/** Evidence, or a vote and a commit vote for different blocks (R4). */
+function areContradictory(left: Ballot, right: Ballot): boolean {
+  return areEvidence(left, right) || (!isGivingUp(left.kind) && !isGivingUp(right.kind) && left.blockHash !== right.blockHash);
 }
 
-function sorted(offenders: ReadonlyMap<number, Offence>): readonly Offence[] {
-  return [...offenders.values()].sort((left, right) => left.validator - right.validator);
+function describePair(first: Ballot, second: Ballot): string {
+  if (first.kind === second.kind) return `${first.kind} for both ${brief(first.blockHash)} and ${brief(second.blockHash)}`;
+  const inOrder = isGivingUp(first.kind) || isVote(second.kind) ? [second, first] : [first, second];
+  return inOrder.map(({ kind, blockHash }) => (kind === "timeout" ? kind : `${kind} for ${brief(blockHash)}`)).join(" and ");
+}
+
+/** FC(A) against KC(B). If A is beaten, more than a third signed both for and against it, by ballots or by two headers. If it is not,
+ *  whoever voted for A and kept B broke FF6. */
+function* offencesOfKeeps(view: number, { ballots, proposers, fast }: Signatures, quorum: Quorum): Generator<Offence> {
+  for (const finalHash of fast) {
+    const opponents = new Set([...ballots].flatMap(([signer, own]) => (own.some((each) => isAgainst(each, finalHash)) ? [signer] : [])));
+    const proposer = proposers.get(finalHash);
+    if (proposer !== undefined && [...proposers.values()].filter((each) => each === proposer).length > 1) {
+      opponents.add(proposer);
+      yield { validator: proposer, view, what: "two headers" };
+    }
+    if (quorum.isBeating(quorum.weightOf(opponents))) continue;
+    for (const [validator, own] of ballots) {
+      const keep = own.find(({ kind, blockHash }) => kind === "keep" && blockHash !== finalHash);
+      if (keep === undefined || !own.some(({ kind, blockHash }) => kind === "fastVote" && blockHash === finalHash)) continue;
+      yield { validator, view, what: `keep for ${brief(keep.blockHash)} while ${brief(finalHash)} was not beaten` };
+    }
+  }
 }

@@ -7,6 +7,7 @@ import type { FactOf } from "../trace/facts.ts";
 import { outlastsPowerCut } from "../trace/lasting.ts";
 import { RecentMap } from "../trace/recent_map.ts";
 import type { CheckedCluster, Checker, Violation } from "./checker.ts";
+import { createQuorum } from "./quorum.ts";
 import { rootViewOf } from "./sets.ts";
 import { accuserOf } from "./violations.ts";
 import { wipedBy } from "./wiped.ts";
@@ -50,9 +51,12 @@ const accuse = accuserOf("bounds", "safety");
 
 export function createBoundsChecker(
   cluster: Pick<CheckedCluster, "honest" | "weights" | "membership">,
-  { protocol: { poolTransactionsMax }, sealing }: Pick<Scenario, "protocol" | "sealing">,
+  { protocol: { poolTransactionsMax }, sealing, finality }: Pick<Scenario, "protocol" | "sealing" | "finality">,
 ): Checker {
   const { honest, weights } = cluster;
+  const { provesFinality } = createQuorum(weights, cluster.membership?.seats);
+  // FF12: also a fast vote, and a keep for each block that somebody's fast vote names.
+  const ballotsMax = LIMITS.voteKinds + (finality === "fast" ? 1 + weights.length : 0);
   const held = weights.map(
     (): Held => ({
       view: 0,
@@ -122,7 +126,7 @@ export function createBoundsChecker(
     // The machine may have entered one more view, whose record is being written.
     const open = Math.max(0, view - finalView) + 2;
     const ahead = Math.min(LIMITS.futureViews, Math.max(0, highestView - view));
-    return LIMITS.voteKinds * (weights.length * (open + ahead) + byzantineValidators * LIMITS.futureViews);
+    return ballotsMax * (weights.length * (open + ahead) + byzantineValidators * LIMITS.futureViews);
   }
 
   function onSizes(sizes: FactOf<"sizes">): Violation | undefined {
@@ -176,7 +180,7 @@ export function createBoundsChecker(
           highestView = Math.max(highestView, fact.view);
           return undefined;
         case "certificate":
-          if (fact.certificate.ballot.kind === "commit") own.passedView = Math.max(own.passedView, fact.certificate.ballot.view);
+          if (provesFinality(fact.certificate)) own.passedView = Math.max(own.passedView, fact.certificate.ballot.view);
           return undefined;
         case "ordered":
           for (const { blockHash } of fact.blocks) own.passedView = Math.max(own.passedView, blockViews.get(blockHash) ?? 0);

@@ -155,6 +155,7 @@ function partOf(durable: Durable, epoch: number, blockEpochs: ReadonlyMap<string
     finality: durable.finality.filter(({ certificate }) => certificate.ballot.epoch === epoch),
     operations: durable.operations.filter(isOfEpoch),
     evidence: durable.evidence.filter((evidence) => epochOfEvidence(evidence) === epoch),
+    beaten: (durable.beaten ?? []).filter(({ ballot }) => ballot.epoch === epoch),
     shares: durable.shares.filter(isOfEpoch),
   };
 }

@@ -3,6 +3,7 @@
  *  its receivers started stays in its sender's mempool until it is resent. */
 
 import type { Fault, Scenario, WorkloadKind } from "../scenario/manifest.ts";
+import { isGivingUp } from "../trace/ballot_kinds.ts";
 import type { CheckedCluster, Checker } from "./checker.ts";
 import { longestDelayMs } from "./stall.ts";
 import { accuserOf } from "./violations.ts";
@@ -30,7 +31,7 @@ export function createCalmChecker({ honest }: Pick<CheckedCluster, "honest">, sc
     observe(fact) {
       if (fact.type === "keyLive") keyless.delete(fact.validator);
       if (fact.type === "finalized" && keyless.size === 0) isUnderWay = true;
-      if (fact.type !== "signedVote" || !isUnderWay || fact.vote.ballot.kind !== "timeout" || !honest.has(fact.validator)) return undefined;
+      if (fact.type !== "signedVote" || !isUnderWay || !isGivingUp(fact.vote.ballot.kind) || !honest.has(fact.validator)) return undefined;
       const detail = `Validator ${fact.validator} gave view ${fact.vote.ballot.view} up, although nothing is wrong and all messages come in time.`;
       return accuse(fact.atUs, [fact.validator], detail);
     },

@@ -7,7 +7,7 @@ import { RecentMap } from "../trace/recent_map.ts";
 import type { CheckedCluster, Checker, Interest, Violation } from "./checker.ts";
 import { VIEWS_MAX } from "./checker.ts";
 import { createQuorum } from "./quorum.ts";
-import { CERTIFICATE_FACTS, CERTIFICATE_NAMES, type ShownCertificate, type ShownCertificates } from "./shown_certificates.ts";
+import { CERTIFICATE_FACTS, type ShownCertificate, type ShownCertificates } from "./shown_certificates.ts";
 import { accuserOf, brief } from "./violations.ts";
 
 const FACTS: readonly Interest[] = [...CERTIFICATE_FACTS, "signedVote"];
@@ -34,14 +34,14 @@ export function createCertificateSignersChecker(
     else signers.add(validator);
   }
 
-  function validate({ certificate, fault, validator }: ShownCertificate, atUs: number): Violation | undefined {
+  function validate({ certificate, fault, name, validator }: ShownCertificate, atUs: number): Violation | undefined {
     if (fault !== undefined) return undefined;
     const { ballot, signers } = certificate;
     const signed = views.get(ballot.view)?.get(nameOf(ballot));
     for (const signer of quorum.signersOf(signers) ?? []) {
       if (signed?.has(signer) === true || !honest.has(signer)) continue;
       const block = ballot.kind === "timeout" ? "" : ` for block ${brief(ballot.blockHash)}`;
-      const detail = `Validator ${validator} shows a ${CERTIFICATE_NAMES[ballot.kind]} of view ${ballot.view}${block} that names validator ${signer}, which is honest and never signed that.`;
+      const detail = `Validator ${validator} shows a ${name} of view ${ballot.view}${block} that names validator ${signer}, which is honest and never signed that.`;
       return accuse(atUs, [validator, signer], detail);
     }
     return undefined;

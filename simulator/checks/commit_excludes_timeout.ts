@@ -1,31 +1,37 @@
-/** No view has both a commit certificate and a timeout certificate. R8: this guarantees that a later proposal descends from every block
- *  that may be final. */
+/** A view with a CC has no TC and no KC, and a view with an FC has no TC and no KC of another block. R8, FF3: this guarantees that a later
+ *  proposal descends from every block that may be final. */
 
+import { isGivingUp } from "../trace/ballot_kinds.ts";
 import { RecentMap } from "../trace/recent_map.ts";
 import type { Checker } from "./checker.ts";
 import { VIEWS_MAX } from "./checker.ts";
-import { CERTIFICATE_FACTS, CERTIFICATE_NAMES, type ShownCertificate, type ShownCertificates } from "./shown_certificates.ts";
+import { CERTIFICATE_FACTS, type ShownCertificate, type ShownCertificates } from "./shown_certificates.ts";
 import { accuserOf } from "./violations.ts";
 
 const accuse = accuserOf("commitExcludesTimeout", "safety");
 
 export function createCommitExcludesTimeoutChecker(shown: ShownCertificates): Checker {
-  const first = new RecentMap<number, ShownCertificate>(VIEWS_MAX);
+  const views = new RecentMap<number, readonly ShownCertificate[]>(VIEWS_MAX);
   return {
     invariant: "commitExcludesTimeout",
     interests: CERTIFICATE_FACTS,
     observe(fact) {
       for (const seen of shown.read(fact)) {
-        const { kind, view } = seen.certificate.ballot;
-        if (seen.fault !== undefined || kind === "vote") continue;
-        const other = first.get(view);
-        if (other === undefined) first.set(view, seen);
-        if (other === undefined || other.certificate.ballot.kind === kind) continue;
-        const [earlier, later] = [other.certificate.ballot.kind, kind].map((each) => CERTIFICATE_NAMES[each]);
-        const detail = `View ${view} has a ${earlier}, shown by validator ${other.validator}, and a ${later}, shown by validator ${seen.validator}.`;
+        const { kind, view, blockHash } = seen.certificate.ballot;
+        if (seen.fault !== undefined || !(seen.isFinality || isGivingUp(kind))) continue;
+        const earlier = views.get(view) ?? [];
+        if (earlier.some(({ certificate: { ballot } }) => ballot.kind === kind && ballot.blockHash === blockHash)) continue;
+        views.set(view, [...earlier, seen]);
+        const other = earlier.find((each) => excludes(each, seen) || excludes(seen, each));
+        if (other === undefined) continue;
+        const detail = `View ${view} has a ${other.name}, shown by validator ${other.validator}, and a ${seen.name}, shown by validator ${seen.validator}.`;
         return accuse(fact.atUs, [other.validator, seen.validator], detail);
       }
       return undefined;
     },
   };
+}
+
+function excludes({ isFinality, certificate: { ballot } }: ShownCertificate, other: ShownCertificate): boolean {
+  return isFinality && !other.isFinality && (ballot.kind === "commit" || ballot.blockHash !== other.certificate.ballot.blockHash);
 }

@@ -3,11 +3,13 @@
  *  and with no earlier undecodable message from that signer. One piece of evidence per offender is enough. */
 
 import { ballotSigningBytes } from "../../types/votes/signing.ts";
-import type { SignedVote, VoteKind } from "../../types/votes/vote.ts";
+import type { SignedVote } from "../../types/votes/vote.ts";
+import { areEvidence } from "../trace/ballot_kinds.ts";
 import type { Fact, FactOf, FactType } from "../trace/facts.ts";
 import { RecentMap } from "../trace/recent_map.ts";
 import type { CheckedCluster, Checker, Violation } from "./checker.ts";
 import { createProcessing, PROCESSING_FACTS, SAVES_UNTIL_DONE } from "./processing.ts";
+import { createQuorum } from "./quorum.ts";
 import { holderOf } from "./sets.ts";
 import { accuserOf } from "./violations.ts";
 
@@ -29,8 +31,8 @@ interface Expected {
 
 /** What one validator has received since it started. */
 interface Memory {
-  /** The first vote of each signer, view and kind. */
-  readonly first: RecentMap<string, SignedVote>;
+  /** The first vote of each kind, by signer and view. */
+  readonly first: RecentMap<string, readonly SignedVote[]>;
   readonly proven: Set<number>;
   /** Signers whose votes the validator may have discarded. */
   readonly doubtful: Set<number>;
@@ -41,7 +43,7 @@ const emptyMemory = (): Memory => ({ first: new RecentMap(VIEWS_MAX), proven: ne
 
 export function createEvidenceKeptChecker(cluster: CheckedCluster): Checker {
   const { honest, weights, domain, bls, blsPublicKeys } = cluster;
-  const processing = createProcessing(weights.length);
+  const processing = createProcessing(createQuorum(weights, cluster.membership?.seats));
   const memories = weights.map(emptyMemory);
   const isSigning = weights.map(() => true);
 
@@ -61,12 +63,12 @@ export function createEvidenceKeptChecker(cluster: CheckedCluster): Checker {
     const current = processing.view(to);
     if (epoch !== domain.epoch || current === 0 || view <= processing.finalView(to)) return;
     if (view > current + VIEWS_KEPT || view < current - VIEWS_KEPT) return;
-    const before = memory.first.get(nameOf(from, view, kind));
-    if (before === undefined) memory.first.set(nameOf(from, view, kind), vote);
-    const other = kind === "vote" ? undefined : memory.first.get(nameOf(from, view, kind === "commit" ? "timeout" : "commit"));
-    const isDouble =
-      before !== undefined && (before.ballot.blockHash !== vote.ballot.blockHash || before.ballot.height !== vote.ballot.height);
-    const contradicted = isDouble ? before : other;
+    const name = `${from} ${view}`;
+    const earlier = memory.first.get(name) ?? [];
+    // FF12: a keep may be dropped unless a fast vote names its block.
+    if (kind === "keep" && !earlier.some(({ ballot }) => ballot.kind === "fastVote" && ballot.blockHash === vote.ballot.blockHash)) return;
+    if (!earlier.some(({ ballot }) => ballot.kind === kind)) memory.first.set(name, [...earlier, vote]);
+    const contradicted = earlier.find(({ ballot }) => areEvidence(ballot, vote.ballot));
     if (contradicted === undefined) return;
     if (!isSigned(vote) || !isSigned(contradicted)) memory.doubtful.add(from);
     else memory.expected.push({ offender: from, view, sinceUs: atUs, bySave: processing.saves(to) + SAVES_UNTIL_DONE });
@@ -110,5 +112,3 @@ export function createEvidenceKeptChecker(cluster: CheckedCluster): Checker {
     },
   };
 }
-
-const nameOf = (signer: number, view: number, kind: VoteKind): string => `${signer} ${view} ${kind}`;

@@ -1,5 +1,5 @@
-/** Collects finality claims, from what honest validators save and report and from CCs, and finds the first two that conflict at a height.
- *  R7. */
+/** Collects finality claims, from what honest validators save and report and from CCs and FCs, and finds the first two that conflict at a
+ *  height. R7. */
 
 import type { Fact } from "../trace/facts.ts";
 import type { CheckedCluster, Interest } from "./checker.ts";
@@ -8,8 +8,8 @@ import { CERTIFICATE_FACTS, type ShownCertificates } from "./shown_certificates.
 export interface FinalClaim {
   readonly blockHash: string;
   readonly validator: number;
-  /** The view of the CC that supports the claim; undefined if the validator only saved or reported the block as final. */
-  readonly certificateView: number | undefined;
+  /** The supporting certificate, as "CC of view 3"; undefined if the validator only saved or reported the block as final. */
+  readonly proof: string | undefined;
 }
 
 export interface FinalConflict {
@@ -44,18 +44,18 @@ export function createFinalClaims({ honest }: Pick<CheckedCluster, "honest">, sh
       conflict = undefined;
       if (fact.type === "saved" && honest.has(fact.validator)) {
         const { validator, durable } = fact;
-        for (const { height, blockHash } of durable.finality) claim(height, { blockHash, validator, certificateView: undefined });
+        for (const { height, blockHash } of durable.finality) claim(height, { blockHash, validator, proof: undefined });
       } else if (fact.type === "finalized" && honest.has(fact.validator)) {
         const { validator, blocks } = fact;
-        for (const { blockHash, header } of blocks) claim(header.height, { blockHash, validator, certificateView: undefined });
+        for (const { blockHash, header } of blocks) claim(header.height, { blockHash, validator, proof: undefined });
       } else if (fact.type === "ordered" && fact.isUnproven === true && honest.has(fact.validator)) {
         // SP14: clients see these results, and a crash may come before the block is saved.
         const { validator, blocks } = fact;
-        for (const { blockHash, height } of blocks) claim(height, { blockHash, validator, certificateView: undefined });
+        for (const { blockHash, height } of blocks) claim(height, { blockHash, validator, proof: undefined });
       }
-      for (const { certificate, fault, validator } of shown.read(fact)) {
-        const { kind, height, blockHash, view } = certificate.ballot;
-        if (kind === "commit" && fault === undefined) claim(height, { blockHash, validator, certificateView: view });
+      for (const { certificate, fault, isFinality, name, validator } of shown.read(fact)) {
+        const { height, blockHash, view } = certificate.ballot;
+        if (isFinality && fault === undefined) claim(height, { blockHash, validator, proof: `${name} of view ${view}` });
       }
       return conflict;
     },

@@ -53,7 +53,7 @@ interface Suspect {
 export function createForeignSignaturesChecker({ cluster, observe }: Suspects, victims: ReadonlySet<number>): Checker {
   const { weights, domain, bls, blsPublicKeys, ed25519PublicKeys, verifyEd25519 } = cluster;
   const quorum = createQuorum(weights, cluster.membership?.seats);
-  const processing = createProcessing(weights.length);
+  const processing = createProcessing(quorum);
   const hashOf = createHeaderHasher();
   const suspects = new Map([...victims].map((validator): [number, Suspect] => [validator, emptySuspect()]));
 
@@ -68,7 +68,7 @@ export function createForeignSignaturesChecker({ cluster, observe }: Suspects, v
     const { ballot } = certificate;
     const isNamed = quorum.signersOf(certificate.signers)?.includes(validator) === true;
     if (isNamed && lacks(suspect, ballot)) suspect.mustStopFor ??= `a certificate of view ${ballot.view} (${ballot.kind}) that names it`;
-    if (ballot.kind === "commit") suspect.finalView = Math.max(suspect.finalView, ballot.view);
+    if (quorum.provesFinality(certificate)) suspect.finalView = Math.max(suspect.finalView, ballot.view);
   }
 
   function onDelivered(suspect: Suspect, { from, to, message }: FactOf<"delivered">): void {

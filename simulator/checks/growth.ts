@@ -6,6 +6,7 @@ import type { Scenario } from "../scenario/manifest.ts";
 import type { FactOf } from "../trace/facts.ts";
 import { RecentMap } from "../trace/recent_map.ts";
 import type { CheckedCluster, Checker, Violation } from "./checker.ts";
+import { createQuorum } from "./quorum.ts";
 import { accuserOf, milliseconds } from "./violations.ts";
 
 const DOUBLED_EVERY = 64;
@@ -20,9 +21,10 @@ const VIEWS_KEPT = 1_024;
 const accuse = accuserOf("bounds", "safety");
 
 export function createGrowthChecker(
-  { honest, membership }: Pick<CheckedCluster, "honest" | "membership">,
+  { honest, weights, membership }: Pick<CheckedCluster, "honest" | "weights" | "membership">,
   { protocol }: Pick<Scenario, "protocol">,
 ): Checker {
+  const { provesFinality } = createQuorum(weights, membership?.seats);
   /** When a block of the view was first proposed, by view. */
   const proposedAtUs = new RecentMap<number, number>(VIEWS_KEPT);
   let finalHeight: number = membership?.root?.height ?? 0;
@@ -47,7 +49,7 @@ export function createGrowthChecker(
     observe(fact) {
       if (fact.type === "signedProposal") return onProposal(fact);
       if (fact.type === "saved") finalHeight = Math.max(finalHeight, fact.durable.finality.at(-1)?.height ?? 0);
-      if (fact.type === "certificate" && fact.certificate.ballot.kind === "commit")
+      if (fact.type === "certificate" && provesFinality(fact.certificate))
         finalHeight = Math.max(finalHeight, fact.certificate.ballot.height);
       return undefined;
     },

@@ -1,8 +1,9 @@
-/** Justification (R1): a block that an honest validator stores for voting carries its parent's QC (none after genesis or the previous
- *  epoch's closing block), and TCs for exactly the newest views that it skips. Blocks from catch-up rely on their CC alone and are not
- *  checked. */
+/** Justification (R1): a block that an honest validator stores for voting carries its parent's QC or KC (none after genesis or the
+ *  previous epoch's closing block), and TCs for exactly the newest views that it skips. Blocks from catch-up rely on their CC alone and
+ *  are not checked. */
 
 import type { Block } from "../../types/blocks/block.ts";
+import { isCertifying } from "../trace/ballot_kinds.ts";
 import type { FactOf } from "../trace/facts.ts";
 import type { CheckedCluster, Checker, Violation } from "./checker.ts";
 import { rootViewOf } from "./sets.ts";
@@ -42,7 +43,7 @@ export function createJustificationChecker(cluster: Pick<CheckedCluster, "honest
     interests: ["saved", "signedVote"],
     observe(fact) {
       if (fact.type === "saved" && honest.has(fact.validator)) return onSaved(fact);
-      if (fact.type !== "signedVote" || fact.vote.ballot.kind !== "vote" || !honest.has(fact.validator)) return undefined;
+      if (fact.type !== "signedVote" || !isCertifying(fact.vote.ballot.kind) || !honest.has(fact.validator)) return undefined;
       const { blockHash, view } = fact.vote.ballot;
       if (bare.size === 0 || !bare.has(`${fact.validator} ${blockHash}`)) return undefined;
       const detail = `Validator ${fact.validator} voted in view ${view} for block ${brief(blockHash)}, which it holds without any justification.`;
@@ -58,7 +59,7 @@ function findError({ header, parentCertificate, timeoutCertificates }: Block, ro
   } else {
     if (parentCertificate === undefined) return "without a certificate of its parent";
     const { ballot } = parentCertificate;
-    const isOfParent = ballot.kind === "vote" && ballot.view === parentView && ballot.blockHash === parentHash;
+    const isOfParent = isCertifying(ballot.kind) && ballot.view === parentView && ballot.blockHash === parentHash;
     if (!isOfParent || ballot.height !== height - 1)
       return `whose parent is ${brief(parentHash)} of view ${parentView}, with a ${ballot.kind} certificate of view ${ballot.view} for ${brief(ballot.blockHash)}`;
   }

@@ -1,4 +1,4 @@
-/** SP11: no block that holds an open transaction with a forged signature gets a QC. */
+/** SP11: no block that holds an open transaction with a forged signature gets a QC, or the keep of an honest validator (FF6). */
 
 import { fromHex } from "../../types/bytes.ts";
 import { RecentMap } from "../trace/recent_map.ts";
@@ -28,8 +28,14 @@ export function createNoForgeryChecker({ honest, verifyEd25519 }: Pick<CheckedCl
 
   return {
     invariant: "validity",
-    interests: ["saved", "certified"],
+    interests: ["saved", "certified", "signedVote"],
     observe(fact) {
+      if (fact.type === "signedVote") {
+        const { kind, blockHash } = fact.vote.ballot;
+        if (kind !== "keep" || !honest.has(fact.validator) || (forgeries.get(blockHash) ?? -1) < 0) return undefined;
+        const detail = `Validator ${fact.validator} keeps block ${brief(blockHash)}, which has a transaction with a forged signature.`;
+        return accuse(fact.atUs, [fact.validator], detail);
+      }
       if (fact.type === "certified" && honest.has(fact.validator)) {
         certifiedBy.set(fact.blockHash, fact.validator);
         return validate(fact.blockHash, fact.atUs);

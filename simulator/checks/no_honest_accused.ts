@@ -7,6 +7,7 @@ import type { PenaltyReason } from "../../types/sender.ts";
 import type { Evidence } from "../../types/votes/evidence.ts";
 import { ballotSigningBytes, proposalSigningBytes } from "../../types/votes/signing.ts";
 import type { SignedVote } from "../../types/votes/vote.ts";
+import { areEvidence } from "../trace/ballot_kinds.ts";
 import type { FactOf, FactType } from "../trace/facts.ts";
 import type { CheckedCluster, Checker, Violation } from "./checker.ts";
 import { holderOf } from "./sets.ts";
@@ -98,10 +99,7 @@ function findVotesError(cluster: CheckedCluster, first: SignedVote, second: Sign
   if (first.validator !== second.validator) return `the other signature is of validator ${second.validator}`;
   if (left.view !== right.view || left.epoch !== right.epoch || left.epoch !== domain.epoch)
     return "the ballots are of different views or epochs";
-  const kinds = new Set([left.kind, right.kind]);
-  const isSplit = kinds.has("commit") && kinds.has("timeout");
-  const isDouble = kinds.size === 1 && (left.blockHash !== right.blockHash || left.height !== right.height);
-  if (!isSplit && !isDouble) return "the two ballots do not contradict each other";
+  if (!areEvidence(left, right)) return "the two ballots do not contradict each other";
   const publicKey = blsPublicKeys[holderOf(cluster, first.validator)];
   const isSigned = ({ ballot, signature }: SignedVote): boolean =>
     publicKey !== undefined && bls.verify(publicKey, ballotSigningBytes(domain, ballot), signature);

@@ -1,7 +1,8 @@
-/** No progress without a quorum: a validator finalizes a block only with commit votes that can have reached it. A partition smaller than
- *  a quorum can only complete certificates from votes signed earlier. R3, R7. */
+/** No progress without a quorum: a validator finalizes a block only with commit votes or fast votes that can have reached it. A
+ *  partition smaller than a quorum can only complete certificates from votes signed earlier. R3, R7. */
 
 import type { Certificate } from "../../types/votes/vote.ts";
+import { BALLOT_NAMES, CERTIFICATE_NAMES } from "../trace/ballot_kinds.ts";
 import type { FactOf } from "../trace/facts.ts";
 import { RecentMap } from "../trace/recent_map.ts";
 import type { CheckedCluster, Checker, Violation } from "./checker.ts";
@@ -15,19 +16,19 @@ const accuse = accuserOf("noProgressWhenCut", "safety");
 export function createNoProgressWithoutQuorumChecker(cluster: CheckedCluster): Checker {
   const quorum = createQuorum(cluster.weights, cluster.membership?.seats);
   const reach = createReach(cluster);
-  /** When each validator first signed a commit vote in a view, for any block. An earlier time only makes the check more lenient. */
-  const commits = new RecentMap<number, (number | undefined)[]>(VIEWS_MAX);
+  /** When each validator first signed a ballot, by kind and view, for any block. An earlier time only makes the check more lenient. */
+  const signedAt = new RecentMap<string, (number | undefined)[]>(VIEWS_MAX);
 
-  function noteCommit({ atUs, validator, vote }: FactOf<"signedVote">): void {
-    const { view } = vote.ballot;
-    const times = commits.get(view) ?? [];
-    if (times.length === 0) commits.set(view, times);
+  function noteBallot({ atUs, validator, vote }: FactOf<"signedVote">): void {
+    const name = `${vote.ballot.kind} ${vote.ballot.view}`;
+    const times = signedAt.get(name) ?? [];
+    if (times.length === 0) signedAt.set(name, times);
     times[validator] ??= atUs;
   }
 
   function validate({ atUs, validator }: FactOf<"saved">, certificate: Certificate): Violation | undefined {
-    const { view, height, blockHash } = certificate.ballot;
-    const times = commits.get(view) ?? [];
+    const { kind, view, height, blockHash } = certificate.ballot;
+    const times = signedAt.get(`${kind} ${view}`) ?? [];
     const unreached: number[] = [];
     let weight = 0;
     for (const signer of quorum.signersOf(certificate.signers) ?? []) {
@@ -35,10 +36,10 @@ export function createNoProgressWithoutQuorumChecker(cluster: CheckedCluster): C
       if (signedAtUs !== undefined && signedAtUs > reach.reachedUntilUs(validator, signer)) unreached.push(signer);
       else weight += quorum.weightOf([signer]);
     }
-    if (quorum.isQuorum(weight)) return undefined;
+    if (kind === "fastVote" ? quorum.isFast(weight) : quorum.isQuorum(weight)) return undefined;
     const since = unreached.map((signer) => `${signer} (${describeSince(reach.reachedUntilUs(validator, signer))})`).join(", ");
-    const missing = unreached.length === 0 ? "" : ` It is cut off from ${since}, whose commit votes came later.`;
-    const detail = `Validator ${validator} made block ${brief(blockHash)} of height ${height} final by a CC of view ${view}, of which a weight of ${weight} of ${quorum.total} can have reached it.${missing}`;
+    const missing = unreached.length === 0 ? "" : ` It is cut off from ${since}, whose ${BALLOT_NAMES[kind]}s came later.`;
+    const detail = `Validator ${validator} made block ${brief(blockHash)} of height ${height} final by a ${CERTIFICATE_NAMES[kind]} of view ${view}, of which a weight of ${weight} of ${quorum.total} can have reached it.${missing}`;
     return accuse(atUs, [validator], detail);
   }
 
@@ -47,7 +48,7 @@ export function createNoProgressWithoutQuorumChecker(cluster: CheckedCluster): C
     interests: [...REACH_FACTS, "signedVote", "saved"],
     observe(fact) {
       if (fact.type === "signedVote") {
-        if (fact.vote.ballot.kind === "commit") noteCommit(fact);
+        if (fact.vote.ballot.kind === "commit" || fact.vote.ballot.kind === "fastVote") noteBallot(fact);
         return undefined;
       }
       if (fact.type !== "saved") {

@@ -3,6 +3,7 @@
  *  its durable part is on disk and its effects are performed. */
 
 import type { Fact, FactType } from "../trace/facts.ts";
+import type { Quorum } from "./quorum.ts";
 
 export interface Processing {
   observe(fact: Fact): void;
@@ -10,7 +11,7 @@ export interface Processing {
   saves(validator: number): number;
   /** The last view that the validator entered since it started; 0 while it is down, and for observers. */
   view(validator: number): number;
-  /** View of the highest CC that the validator has shown or saved. */
+  /** View of the highest CC or FC that the validator has shown or saved. */
   finalView(validator: number): number;
   /** So many messages arrived since the validator's last write that its queue may have dropped some. */
   isCrowded(validator: number): boolean;
@@ -31,7 +32,7 @@ interface Progress {
   waiting: number;
 }
 
-export function createProcessing(count: number): Processing {
+export function createProcessing({ count, provesFinality }: Quorum): Processing {
   const all = Array.from({ length: count }, (): Progress => ({ saves: 0, view: 0, finalView: 0, isSigning: true, waiting: 0 }));
   const of = (validator: number): Progress => all[validator] as Progress;
 
@@ -56,9 +57,9 @@ export function createProcessing(count: number): Processing {
           if (of(fact.validator).isSigning) of(fact.validator).view = fact.view;
           return;
         case "certificate": {
-          const { kind, view } = fact.certificate.ballot;
+          const { view } = fact.certificate.ballot;
           const own = of(fact.validator);
-          if (kind === "commit") own.finalView = Math.max(own.finalView, view);
+          if (provesFinality(fact.certificate)) own.finalView = Math.max(own.finalView, view);
           return;
         }
         case "saved":

@@ -4,6 +4,7 @@
 import { type BlockHash, ZERO_HASH } from "../../types/ids.ts";
 import type { SafetyRecord } from "../../types/votes/safety_record.ts";
 import type { Ballot } from "../../types/votes/vote.ts";
+import { BALLOT_NAMES } from "../trace/ballot_kinds.ts";
 import type { FactOf, FactType } from "../trace/facts.ts";
 import { RecentMap } from "../trace/recent_map.ts";
 import type { CheckedCluster, Checker, Violation } from "./checker.ts";
@@ -85,7 +86,7 @@ export function createRecordedFirstChecker({ honest, weights }: Pick<CheckedClus
         case "signedVote": {
           const { ballot } = fact.vote;
           const isRecorded = holdsBallot(diskOf(validator).records.get(ballot.view), ballot);
-          return onSigned(fact.atUs, validator, { what: WORDS[ballot.kind], view: ballot.view, isRecorded });
+          return onSigned(fact.atUs, validator, { what: BALLOT_NAMES[ballot.kind], view: ballot.view, isRecorded });
         }
         case "signedProposal": {
           const { header } = fact.proposal;
@@ -110,17 +111,19 @@ function forget(disk: Disk): void {
   disk.highestView = disk.startView = 0;
 }
 
-const WORDS = { vote: "vote", commit: "commit vote", timeout: "timeout" } as const;
-
-/** Does a record hold this very signature? */
+/** Does a record hold this very signature? FF10: for a keep it is enough that the view was given up. */
 export function holdsBallot(record: SafetyRecord | undefined, ballot: Ballot): boolean {
   if (record === undefined || record.epoch !== ballot.epoch) return false;
   switch (ballot.kind) {
     case "vote":
+    case "fastVote":
+      if ((record.isVoteFast === true) !== (ballot.kind === "fastVote")) return false;
       return record.votedHash === ballot.blockHash && record.votedHeight === ballot.height;
     case "commit":
       return record.committedHash === ballot.blockHash && record.committedHeight === ballot.height;
     case "timeout":
+      return record.hasTimedOut && record.isVoteFast !== true;
+    case "keep":
       return record.hasTimedOut;
   }
 }
@@ -134,6 +137,7 @@ function whatIsLost(earlier: SafetyRecord, later: SafetyRecord): string | undefi
     changed("proposal", earlier.proposedHash, later.proposedHash) ??
     changed("vote", earlier.votedHash, later.votedHash) ??
     changed("commit vote", earlier.committedHash, later.committedHash) ??
+    (earlier.votedHash !== ZERO_HASH && earlier.isVoteFast !== later.isVoteFast ? "changes the kind of its vote" : undefined) ??
     (earlier.hasTimedOut && !later.hasTimedOut ? "forgets its timeout" : undefined) ??
     (earlier.admittedBy !== undefined && later.admittedBy === undefined ? "forgets the certificate that admitted it" : undefined)
   );

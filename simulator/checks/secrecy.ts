@@ -1,11 +1,13 @@
 /** Secrecy: nobody can read a sealed transaction or bundle before its position is irrevocable. The adversary holds every share that
  *  honest validators sent, for any block and over any link, and the shares of all other validators; n − f shares decrypt a transaction. A
  *  position is irrevocable once more than f honest validators have signed a commit vote for its block or a descendant, since no TC can
- *  then end the view. */
+ *  then end the view, or once their fast votes and those of all other validators would be an FC (FF3). */
 
+import type { Ballot } from "../../types/votes/vote.ts";
 import type { Fact, FactOf } from "../trace/facts.ts";
 import type { CheckedCluster, Checker, Violation } from "./checker.ts";
 import type { Leaks } from "./leaked_shares.ts";
+import { createQuorum } from "./quorum.ts";
 import { faultyMax, SEALED_BLOCK_FACTS, type SealedBlocks } from "./sealed_blocks.ts";
 import { holdersOf } from "./sets.ts";
 import { accuserOf, brief } from "./violations.ts";
@@ -13,7 +15,7 @@ import { accuserOf, brief } from "./violations.ts";
 const accuse = accuserOf("secrecy", "safety");
 
 export interface Irrevocable {
-  /** Learns commit votes. */
+  /** Learns commit votes and fast votes. */
   read(fact: Fact): void;
   has(blockHash: string): boolean;
 }
@@ -21,14 +23,20 @@ export interface Irrevocable {
 /** Tracks the blocks that no execution of the protocol can abandon any more. */
 export function createIrrevocable(cluster: Pick<CheckedCluster, "honest" | "weights" | "membership">, blocks: SealedBlocks): Irrevocable {
   const [{ honest }, holders] = [cluster, holdersOf(cluster)];
-  const committers = new Map<string, Set<number>>();
+  const quorum = createQuorum(cluster.weights);
+  /** Honest signers by kind and block hash. */
+  const signersOf = new Map<string, Set<number>>();
   const irrevocable = new Set<string>();
   let last: Fact | undefined;
 
-  function note(blockHash: string, validator: number): void {
-    const signers = committers.get(blockHash) ?? new Set<number>();
-    committers.set(blockHash, signers.add(validator));
-    if (signers.size <= faultyMax(holders.length)) return;
+  function note({ kind, blockHash }: Ballot, validator: number): void {
+    const signers = signersOf.get(`${kind} ${blockHash}`) ?? new Set<number>();
+    signersOf.set(`${kind} ${blockHash}`, signers.add(validator));
+    const isEnough =
+      kind === "commit"
+        ? signers.size > faultyMax(holders.length)
+        : quorum.isFast(quorum.weightOf(holders.filter((holder) => signers.has(holder) || !honest.has(holder))));
+    if (!isEnough) return;
     for (let hash: string | undefined = blockHash; hash !== undefined && !irrevocable.has(hash); hash = blocks.of(hash)?.parentHash) {
       irrevocable.add(hash);
     }
@@ -38,8 +46,9 @@ export function createIrrevocable(cluster: Pick<CheckedCluster, "honest" | "weig
     read(fact) {
       if (fact === last) return;
       last = fact;
-      if (fact.type !== "signedVote" || fact.vote.ballot.kind !== "commit" || !honest.has(fact.validator)) return;
-      note(fact.vote.ballot.blockHash, fact.validator);
+      if (fact.type !== "signedVote" || !honest.has(fact.validator)) return;
+      const { ballot } = fact.vote;
+      if (ballot.kind === "commit" || ballot.kind === "fastVote") note(ballot, fact.validator);
     },
     has: (blockHash) => irrevocable.has(blockHash),
   };

@@ -8,6 +8,7 @@ import { SIGNERS_BYTES } from "../../types/limits.ts";
 import type { SyncResponse } from "../../types/sync/sync.ts";
 import { ballotSigningBytes } from "../../types/votes/signing.ts";
 import type { Certificate, VoteKind } from "../../types/votes/vote.ts";
+import { CERTIFICATE_NAMES } from "../trace/ballot_kinds.ts";
 import type { Fact, FactOf } from "../trace/facts.ts";
 import type { CheckedCluster, Interest } from "./checker.ts";
 import { createQuorum } from "./quorum.ts";
@@ -21,6 +22,10 @@ export interface ShownCertificate {
   readonly certificate: Certificate;
   /** What is wrong with it, as the end of a sentence; undefined when it is genuine. */
   readonly fault: string | undefined;
+  /** A CC or an FC. */
+  readonly isFinality: boolean;
+  /** Its abbreviation, such as "QC". */
+  readonly name: string;
   readonly place: CertificateSource;
   readonly validator: number;
   readonly isHonest: boolean;
@@ -45,6 +50,7 @@ const NOTHING: readonly ShownCertificate[] = [];
 export function createShownCertificates(cluster: CheckedCluster): ShownCertificates {
   const { honest } = cluster;
   const validate = createFactChecker(cluster);
+  const quorum = createQuorum(cluster.weights, cluster.membership?.seats);
   const genuine = new WeakSet<Certificate>();
   let lastFact: Fact | undefined;
   let shown: ShownCertificate[] | undefined;
@@ -54,7 +60,9 @@ export function createShownCertificates(cluster: CheckedCluster): ShownCertifica
     const fault = validate(certificate);
     if (fault === undefined) genuine.add(certificate);
     shown ??= [];
-    shown.push({ certificate, fault, place, validator, isHonest: honest.has(validator) });
+    const isFinality = quorum.provesFinality(certificate);
+    const name = isFinality && certificate.ballot.kind === "fastVote" ? "FC" : CERTIFICATE_NAMES[certificate.ballot.kind];
+    shown.push({ certificate, fault, isFinality, name, place, validator, isHonest: honest.has(validator) });
   }
 
   function noteSaved({ validator, durable }: FactOf<"saved">): void {
@@ -109,7 +117,13 @@ export function createShownCertificates(cluster: CheckedCluster): ShownCertifica
 
 /** Returns a function that says what is wrong with a certificate. Results are cached by content and grouped by view. */
 function createFactChecker(cluster: CheckedCluster): (certificate: Certificate) => string | undefined {
-  const known: Readonly<Record<VoteKind, Map<number, Verdict[]>>> = { vote: new Map(), commit: new Map(), timeout: new Map() };
+  const known: Readonly<Record<VoteKind, Map<number, Verdict[]>>> = {
+    vote: new Map(),
+    commit: new Map(),
+    timeout: new Map(),
+    fastVote: new Map(),
+    keep: new Map(),
+  };
   const examine = createExaminer(cluster);
   let count = 0;
   return (certificate) => {
@@ -159,6 +173,3 @@ function areSame(left: Certificate, right: Certificate): boolean {
     left.ballot.epoch === right.ballot.epoch;
   return isSameBallot && compareBytes(left.signers, right.signers) === 0 && compareBytes(left.signature, right.signature) === 0;
 }
-
-/** The usual abbreviation for each kind of certificate. */
-export const CERTIFICATE_NAMES: Readonly<Record<VoteKind, string>> = { vote: "QC", commit: "CC", timeout: "TC" };

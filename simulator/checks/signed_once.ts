@@ -1,7 +1,10 @@
 /** No double signing: an honest validator never equivocates, even across restarts. R1 one proposal per view, none after a timeout; R2 one
  *  vote per view, in the current view, none after a timeout; R4 one commit vote, only for the block voted for, never after a timeout; R5
- *  a timeout in the current view, never after a commit vote; R9 nothing at or below the last final view. */
+ *  a timeout in the current view, never after a commit vote; R9 nothing at or below the last final view. FF2 one vote of either
+ *  kind; FF4 no timeout after a fast vote, and a keep excludes what a timeout does. */
 
+import type { Ballot } from "../../types/votes/vote.ts";
+import { BALLOT_NAMES, isVote } from "../trace/ballot_kinds.ts";
 import type { FactOf, FactType } from "../trace/facts.ts";
 import { RecentMap } from "../trace/recent_map.ts";
 import type { CheckedCluster, Checker, Violation } from "./checker.ts";
@@ -15,11 +18,16 @@ interface SignedInView {
   proposed: string | undefined;
   voted: string | undefined;
   committed: string | undefined;
+  isVoteFast: boolean;
   hasTimedOut: boolean;
+  /** The life in which each block was last kept. */
+  kept: Map<string, number> | undefined;
 }
 
 interface Signer {
   readonly views: RecentMap<number, SignedInView>;
+  /** Counts its starts. */
+  life: number;
   /** The last view entered since the validator started. */
   view: number;
   /** The machine knows a final block of this view, so it signs nothing there or below. */
@@ -42,6 +50,7 @@ export function createSignedOnceChecker(cluster: Pick<CheckedCluster, "honest" |
   const signers = weights.map(
     (): Signer => ({
       views: new RecentMap(VIEWS_MAX),
+      life: 0,
       view: 0,
       finalView: rootViewOf(cluster),
       nextFinalView: 0,
@@ -54,7 +63,7 @@ export function createSignedOnceChecker(cluster: Pick<CheckedCluster, "honest" |
   function inView(signer: Signer, view: number): SignedInView {
     let signed = signer.views.get(view);
     if (signed === undefined) {
-      signed = { proposed: undefined, voted: undefined, committed: undefined, hasTimedOut: false };
+      signed = { proposed: undefined, voted: undefined, committed: undefined, isVoteFast: false, hasTimedOut: false, kept: undefined };
       signer.views.set(view, signed);
     }
     return signed;
@@ -72,28 +81,27 @@ export function createSignedOnceChecker(cluster: Pick<CheckedCluster, "honest" |
     signed.proposed = hash;
     if (holderOf(cluster, proposal.header.proposer) !== validator)
       return refuse(`that names validator ${proposal.header.proposer} as proposer`);
-    if (signed.hasTimedOut) return refuse("after its timeout in that view");
-    return faultOfView(signer, view, true, refuse);
+    const givenUp = afterGivingUp(signed);
+    return givenUp !== undefined ? refuse(givenUp) : faultOfView(signer, view, true, refuse);
   }
 
   function onVote({ atUs, validator, vote, isResend }: FactOf<"signedVote">): Violation | undefined {
     const signer = signers[validator] as Signer;
     const { kind, view, blockHash } = vote.ballot;
-    const what = kind === "timeout" ? "a timeout" : `a ${kind === "vote" ? "vote" : "commit vote"} for ${brief(blockHash)}`;
+    const what = kind === "timeout" ? "a timeout" : `a ${BALLOT_NAMES[kind]} for ${brief(blockHash)}`;
     const refuse = (why: string): Violation => accuse(atUs, [validator], `Validator ${validator} signed ${what} in view ${view} ${why}.`);
     if (holderOf(cluster, vote.validator) !== validator) return refuse(`in the name of validator ${vote.validator}`);
     const signed = inView(signer, view);
     const contradiction = contradictionOf(signed, vote.ballot);
     if (contradiction !== undefined) return refuse(contradiction);
-    const isRepeated = kind === "timeout" ? signed.hasTimedOut : signed[kind === "vote" ? "voted" : "committed"] === blockHash;
-    if (kind === "timeout") signed.hasTimedOut = true;
-    else signed[kind === "vote" ? "voted" : "committed"] = blockHash;
+    const isRepeated = note(signed, vote.ballot, signer.life);
     if (!isRepeated) return faultOfView(signer, view, kind !== "commit", refuse);
     return isResend ? undefined : refuse("once more, as if it had not signed that before");
   }
 
   function onStarted(validator: number): void {
     const signer = signers[validator] as Signer;
+    signer.life++;
     signer.view = signer.provenHeight = 0;
     signer.finalView = Math.max(signer.finalView, signer.savedView);
   }
@@ -140,19 +148,45 @@ export function createSignedOnceChecker(cluster: Pick<CheckedCluster, "honest" |
   };
 }
 
-function contradictionOf(signed: SignedInView, ballot: FactOf<"signedVote">["vote"]["ballot"]): string | undefined {
+/** Returns whether the validator must know that it has signed this ballot before. Keeps are not recorded, so a restart forgets them. */
+function note(signed: SignedInView, { kind, blockHash }: Ballot, life: number): boolean {
+  const { hasTimedOut, voted, committed } = signed;
+  if (kind === "timeout") {
+    signed.hasTimedOut = true;
+    return hasTimedOut;
+  }
+  if (kind === "keep") {
+    const keptIn = signed.kept?.get(blockHash);
+    signed.kept = (signed.kept ?? new Map<string, number>()).set(blockHash, life);
+    return keptIn === life;
+  }
+  signed.isVoteFast ||= kind === "fastVote";
+  signed[isVote(kind) ? "voted" : "committed"] = blockHash;
+  return (isVote(kind) ? voted : committed) === blockHash;
+}
+
+function afterGivingUp({ hasTimedOut, kept }: SignedInView): string | undefined {
+  return hasTimedOut || kept !== undefined ? `after its ${hasTimedOut ? "timeout" : "keep"} in that view` : undefined;
+}
+
+function contradictionOf(signed: SignedInView, ballot: Ballot): string | undefined {
   const { blockHash } = ballot;
-  const { voted, committed, hasTimedOut } = signed;
+  const { voted, committed, isVoteFast } = signed;
+  const givenUp = afterGivingUp(signed);
   switch (ballot.kind) {
     case "vote":
+    case "fastVote":
       if (voted !== undefined && voted !== blockHash) return `after its vote for ${brief(voted)} in the same view`;
       if (committed !== undefined && committed !== blockHash) return `after its commit vote for ${brief(committed)} in the same view`;
-      return hasTimedOut && voted === undefined ? "after its timeout in that view" : undefined;
+      if (voted === undefined) return givenUp;
+      return isVoteFast === (ballot.kind === "fastVote") ? undefined : "after its vote of the other kind in the same view";
     case "commit":
-      if (hasTimedOut) return "after its timeout in that view";
+      if (givenUp !== undefined) return givenUp;
       if (committed !== undefined && committed !== blockHash) return `after its commit vote for ${brief(committed)} in the same view`;
       return voted !== undefined && voted !== blockHash ? `after its vote for another block, ${brief(voted)}, in that view` : undefined;
     case "timeout":
+    case "keep":
+      if (ballot.kind === "timeout" && isVoteFast) return "after its fast vote in that view";
       return committed === undefined ? undefined : `after its commit vote for ${brief(committed)} in that view`;
   }
 }

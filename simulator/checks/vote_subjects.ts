@@ -3,6 +3,7 @@
  *  For a faulty clock an upper bound is used (clock_bounds.ts). */
 
 import type { BlockHeader } from "../../types/blocks/block.ts";
+import { BALLOT_NAMES } from "../trace/ballot_kinds.ts";
 import type { Fact, FactOf, FactType } from "../trace/facts.ts";
 import { RecentMap } from "../trace/recent_map.ts";
 import type { CheckedCluster, Checker, Violation } from "./checker.ts";
@@ -13,6 +14,8 @@ import { wipedBy } from "./wiped.ts";
 
 /** R14: copied from the specification, not imported from the product. */
 const DRIFT_MS_MAX = 2_000;
+/** How much faster than the true time a validator's clock may run. */
+const CLOCK_SLACK = 0.99;
 const BLOCKS_MAX = 16_384;
 const FACTS: readonly FactType[] = [...CHAIN_FACTS, "signedVote", "stopped", "fault"];
 
@@ -25,16 +28,23 @@ export function createVoteSubjectsChecker(
   const { chain, genesisTimeMs } = options;
   const clocks = createClockBounds(weights.length);
   const stored = weights.map((): RecentMap<string, true> => new RecentMap(BLOCKS_MAX));
+  const proposedAtUs = new RecentMap<string, number>(BLOCKS_MAX);
 
   function onVote({ atUs, validator, vote }: FactOf<"signedVote">): Violation | undefined {
     const { kind, view, blockHash } = vote.ballot;
-    const what = `Validator ${validator} signed a ${kind === "vote" ? "vote" : "commit vote"} for block ${brief(blockHash)} of view ${view}`;
+    const what = `Validator ${validator} signed a ${BALLOT_NAMES[kind]} for block ${brief(blockHash)} of view ${view}`;
     if (stored[validator]?.get(blockHash) === undefined) return accuse(atUs, [validator], `${what} that it has not stored.`);
-    const header = kind === "vote" ? chain.header(blockHash) : undefined;
+    const header = kind === "commit" ? undefined : chain.header(blockHash);
     if (header === undefined) return undefined;
     const aheadMs = aheadOfClock(header, validator, atUs);
-    if (aheadMs <= DRIFT_MS_MAX || isLeastTime(header)) return undefined;
+    if (aheadMs <= DRIFT_MS_MAX || isLeastTime(header) || (kind === "keep" && mayHaveWaited(header, atUs))) return undefined;
     return accuse(atUs, [validator], `${what}, whose time is ${Math.ceil(aheadMs)} ms ahead of its clock.`);
+  }
+
+  /** FF6: a keep ignores the clock once the block was held for as long as its time is after its parent's. */
+  function mayHaveWaited(header: BlockHeader, atUs: number): boolean {
+    const stepMs = header.timeMs - (chain.header(header.parentHash)?.timeMs ?? header.timeMs);
+    return (atUs - (proposedAtUs.get(chain.hashOf(header)) ?? 0)) / 1_000 >= stepMs * CLOCK_SLACK - 1;
   }
 
   const aheadOfClock = ({ timeMs }: BlockHeader, validator: number, atUs: number): number =>
@@ -48,6 +58,7 @@ export function createVoteSubjectsChecker(
   }
 
   function onProposal({ atUs, validator, proposal: { header } }: FactOf<"signedProposal">): Violation | undefined {
+    if (!proposedAtUs.has(chain.hashOf(header))) proposedAtUs.set(chain.hashOf(header), atUs);
     const aheadMs = aheadOfClock(header, validator, atUs);
     if (aheadMs <= 0 || header.height === 1 || chain.header(header.parentHash) === undefined || isLeastTime(header)) return undefined;
     const what = `Validator ${validator} proposed a block for view ${header.view}`;

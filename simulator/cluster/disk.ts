@@ -142,7 +142,10 @@ export function createSimulatedDisk(identity: StoreIdentity): SimulatedDisk {
       const { snapshots } = store;
       const { names, keygenName } = history.snapshot;
       const parts = [...names, keygenName, ...history.blocks].map((name) => ({ name, bytes: snapshots.part(name) as Uint8Array }));
-      signed = [...signed, ...log.map(({ records, evidence, boundaries = [] }) => ({ ...EMPTY, records, evidence, boundaries }))];
+      signed = [
+        ...signed,
+        ...log.map(({ records, evidence, boundaries = [], beaten = [] }) => ({ ...EMPTY, records, evidence, boundaries, beaten })),
+      ];
       begin = (empty) => {
         for (const durable of signed) empty.saveNow(durable);
         for (const { name, bytes } of parts) void empty.snapshots.keepPart(name, bytes);

@@ -5,6 +5,7 @@
 import { assert } from "../../types/assert.ts";
 import type { Writable } from "../../types/writable.ts";
 import type { FaultAction, MessageKind, Topology } from "../scenario/manifest.ts";
+import { isAmongKinds } from "../scenario/message_kinds.ts";
 import { createStream, type Stream } from "../trace/streams.ts";
 
 export type NetworkAction = Extract<FaultAction, { type: "partition" | "cut" | "link" | "bandwidth" | "stall" | "message" }>;
@@ -170,7 +171,7 @@ function applyFault(fault: Active, step: Step): number[] {
     fault.freeAtUs.set(link, freeAtUs);
     return copies.map((delay) => delay + freeAtUs - step.nowUs);
   }
-  if (action.kinds.length > 0 && !action.kinds.includes(dispatch.kind)) return copies;
+  if (action.kinds.length > 0 && !isAmongKinds(action.kinds, dispatch.kind)) return copies;
   let stream = fault.streams.get(link);
   if (stream === undefined) {
     stream = createStream(step.seed, `fault/${fault.index}/${dispatch.from}/${dispatch.to}`);

@@ -40,7 +40,8 @@ export function createEpochChecks(report: Report, genesis: readonly NamedValidat
     const { epoch, view, kind, hash } = what;
     const place = `${node} ${epoch} ${view}`;
     const before = signed.get(`${place} ${kind}`);
-    if (before !== undefined && before !== hash)
+    // FF6: a validator may keep several blocks of a view.
+    if (before !== undefined && before !== hash && kind !== "keep")
       unsafe("signedOnce", [node], `Node ${node} signed two ${kind}s in view ${view} of epoch ${epoch}.`);
     signed.set(`${place} ${kind}`, hash);
     if (signed.has(`${place} commit`) && signed.has(`${place} timeout`))

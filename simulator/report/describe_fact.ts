@@ -8,7 +8,8 @@ import type { Sender } from "../../types/sender.ts";
 import type { SyncResponse } from "../../types/sync/sync.ts";
 import type { SyncRequest } from "../../types/sync/sync_request.ts";
 import type { Evidence } from "../../types/votes/evidence.ts";
-import type { Ballot, Certificate, VoteKind } from "../../types/votes/vote.ts";
+import type { Ballot, Certificate } from "../../types/votes/vote.ts";
+import { BALLOT_NAMES, CERTIFICATE_NAMES } from "../trace/ballot_kinds.ts";
 import type { Fact, FactOf, WireMessage } from "../trace/facts.ts";
 import { describeFault } from "./describe_fault.ts";
 import { counted, describeDelay, joined, nameOf, namesOf, shortHash } from "./words.ts";
@@ -36,8 +37,6 @@ export function describeCertificate({ ballot }: Certificate): string {
   if (ballot.kind === "timeout") return `TC of view ${view}`;
   return `${CERTIFICATE_NAMES[ballot.kind]} of view ${view} for block ${shortHash(blockHash)} at height ${height}`;
 }
-
-export const CERTIFICATE_NAMES: Readonly<Record<VoteKind, "QC" | "CC" | "TC">> = { vote: "QC", commit: "CC", timeout: "TC" };
 
 type Act = Exclude<Fact, FactOf<"phase" | "fault" | "sent" | "delivered">>;
 
@@ -214,7 +213,7 @@ function describeSealingMessage(message: SealingMessage): string {
 
 function describeBallot({ kind, view, height, blockHash }: Ballot): string {
   if (kind === "timeout") return `a timeout of view ${view}`;
-  return `a ${kind === "vote" ? "vote" : "commit vote"} in view ${view} for block ${shortHash(blockHash)} at height ${height}`;
+  return `a ${BALLOT_NAMES[kind]} in view ${view} for block ${shortHash(blockHash)} at height ${height}`;
 }
 
 function describeRequest(request: SyncRequest): string {

@@ -11,8 +11,8 @@ import type { SyncResponse } from "../../types/sync/sync.ts";
 import type { SyncRequest } from "../../types/sync/sync_request.ts";
 import type { Evidence } from "../../types/votes/evidence.ts";
 import type { Ballot, Certificate, SignedVote } from "../../types/votes/vote.ts";
+import { CERTIFICATE_NAMES } from "../trace/ballot_kinds.ts";
 import type { BundleInside, Fact, WireMessage } from "../trace/facts.ts";
-import { CERTIFICATE_NAMES } from "./describe_fact.ts";
 import { shortHash } from "./words.ts";
 
 /** Values that JSON.stringify writes as they are. */
@@ -257,18 +257,20 @@ function responseJson(response: SyncResponse): { readonly [key: string]: Json } 
   }
 }
 
-function durableJson({ records, blocks, finality, operations, evidence }: Durable): Json {
+function durableJson({ records, blocks, finality, operations, evidence, beaten }: Durable): Json {
   return {
-    records: records.map(({ view, proposedHash, votedHash, committedHash, hasTimedOut }) => ({
+    records: records.map(({ view, proposedHash, votedHash, committedHash, hasTimedOut, isVoteFast }) => ({
       view,
       proposed: shortHash(proposedHash),
       voted: shortHash(votedHash),
       committed: shortHash(committedHash),
       hasTimedOut,
+      isVoteFast,
     })),
     blocks: blocks.map(({ blockHash }) => shortHash(blockHash)),
     finality: finality.map(({ height, view, blockHash }) => ({ height, view, block: shortHash(blockHash) })),
     operations: operations.map(({ height, stateRoot }) => ({ height, stateRoot: shortHash(stateRoot) })),
+    beaten: beaten?.map(({ ballot, votes, headers }) => ({ ...ballotJson(ballot), votes: votes.map(voteJson), headers: headers.length })),
     evidence: evidence.map(evidenceJson),
   };
 }

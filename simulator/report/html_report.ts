@@ -131,7 +131,7 @@ const VALIDATOR_COLUMNS = [
   "Final height",
   "Highest view",
   "Views entered",
-  "Lost (TC)",
+  "Lost (TC, KC)",
   "Sent",
   "Of them lost",
   "Received",

@@ -5,7 +5,7 @@ import type { Fact, FactOf } from "../trace/facts.ts";
 import { labelOfAction } from "./describe_fault.ts";
 
 /** How a view ended at a validator; `stop`: it went down; `end`: the run was over. */
-export type ViewEnd = "QC" | "TC" | "CC" | "stop" | "end";
+export type ViewEnd = "QC" | "TC" | "CC" | "KC" | "stop" | "end";
 
 export interface ViewSegment {
   readonly fromUs: number;
@@ -92,7 +92,7 @@ export function createLane(validator: number, onSegment: (segment: ViewSegment) 
         else close(fact.atUs, "stop");
         open = { fromUs: fact.atUs, view: fact.view, leader: fact.leader };
         totals.viewsEntered++;
-        if (fact.by === "TC") totals.viewsLost++;
+        if (fact.by === "TC" || fact.by === "KC") totals.viewsLost++;
         totals.highestView = Math.max(totals.highestView, fact.view);
         return;
       case "finalized":

@@ -7,12 +7,12 @@ import type { ViewEnd } from "./lanes.ts";
 import { ENTRY_KINDS, type PhaseBand, type Timeline } from "./timeline.ts";
 import { namesOf } from "./words.ts";
 
-const VIEW_ENDS: readonly ViewEnd[] = ["QC", "CC", "TC", "stop", "end"];
+const VIEW_ENDS: readonly ViewEnd[] = ["QC", "CC", "TC", "stop", "end", "KC"];
 
 /** Kinds of messages that are not drawn until their box is ticked. */
 export function hiddenKindsOf(scenario: Scenario): readonly MessageKind[] {
   const quiet: readonly MessageKind[] = ["transactions", "status"];
-  return scenario.weights.length > 7 ? [...quiet, "vote", "commit", "timeout", "certificate"] : quiet;
+  return scenario.weights.length > 7 ? [...quiet, "vote", "commit", "timeout", "fastVote", "keep", "certificate"] : quiet;
 }
 
 /** Plain data for JSON. */

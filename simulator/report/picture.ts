@@ -89,6 +89,7 @@ function keys(): string {
 const SAMPLES: readonly (readonly [string, string])[] = [
   ["QC", "view left by QC"],
   ["TC", "view lost (TC)"],
+  ["KC", "view lost, block kept (KC)"],
   ["CC", "view left by CC"],
   ["stop", "view cut short"],
   ["end", "view not over at the end"],
@@ -97,6 +98,8 @@ const SAMPLES: readonly (readonly [string, string])[] = [
   ["vote", "signs a vote"],
   ["commit", "signs a commit vote"],
   ["timeout", "signs a timeout"],
+  ["fastVote", "signs a fast vote"],
+  ["keep", "signs a keep"],
   ["final", "height becomes final"],
   ["byzantineAct", "a Byzantine validator's act"],
   ["evidence", "evidence stored"],

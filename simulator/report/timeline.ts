@@ -16,6 +16,8 @@ export const ENTRY_KINDS = [
   "vote",
   "commit",
   "timeout",
+  "fastVote",
+  "keep",
   "final",
   "byzantineAct",
   "evidence",

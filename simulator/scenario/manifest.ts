@@ -2,34 +2,11 @@
  *  are milliseconds of simulated (or real) time since the start of the run; validators are named by index. */
 
 import type { MembersParameters } from "../../types/members/members.ts";
+import type { MessageKind } from "./message_kinds.ts";
 import type { StrategyName } from "./strategies.ts";
 
+export * from "./message_kinds.ts";
 export * from "./strategies.ts";
-
-export const MESSAGE_KINDS = [
-  "proposal",
-  "vote",
-  "commit",
-  "timeout",
-  "certificate",
-  "transactions",
-  "status",
-  "request",
-  "response",
-  "bytes",
-  "list",
-  "shares",
-  "seeds",
-  "openingRequest",
-  "proofRequest",
-  "proofs",
-  "bid",
-  "signaturesRequest",
-  "signatures",
-  "boundary",
-  "attestation",
-] as const;
-export type MessageKind = (typeof MESSAGE_KINDS)[number];
 
 export interface Scenario {
   readonly version: 1;

@@ -5,8 +5,10 @@ import { unreachable } from "../../types/assert.ts";
 import { INLINE_TIMEOUT_CERTIFICATES_MAX } from "../../types/limits.ts";
 import type { SyncResponse } from "../../types/sync/sync.ts";
 import type { Evidence } from "../../types/votes/evidence.ts";
+import { isVote } from "./ballot_kinds.ts";
 import { createBuilderCoverage } from "./coverage_builders.ts";
-import { COVERAGE_POINTS, type CoveragePoint } from "./coverage_points.ts";
+import { createFastCoverage } from "./coverage_fast.ts";
+import { COVERAGE_POINTS, type CoveragePoint, FAST_DESCRIPTIONS } from "./coverage_points.ts";
 import { createSealingCoverage } from "./coverage_sealing.ts";
 import { type Count, createValidatorCoverage, type ValidatorCoverage } from "./coverage_validator.ts";
 import { type Fact, type FactOf, isOfBuilders } from "./facts.ts";
@@ -48,11 +50,13 @@ export function createCoverage(validatorCount: number): Coverage {
   };
   const observeBuilders = createBuilderCoverage(count, validatorCount);
   const observeSealing = createSealingCoverage(count);
+  const observeFast = createFastCoverage(count);
   return {
     observe(fact) {
       observeBuilders(fact);
       if (isOfBuilders(fact, validatorCount)) return;
       observeSealing(fact);
+      observeFast(fact);
       switch (fact.type) {
         case "sent":
           return onSent(cluster, fact);
@@ -83,9 +87,15 @@ export function mergeCoverage(
   return new Map(COVERAGE_POINTS.map(({ point }) => [point, (left.get(point) ?? 0) + (right.get(point) ?? 0)]));
 }
 
+/** The points that were never reached. Those of fast finality count only if it was on in some run. */
+export function unreachedIn(counts: ReadonlyMap<CoveragePoint, number>): typeof COVERAGE_POINTS {
+  const isFast = (counts.get("fastVoteSigned") ?? 0) > 0;
+  return COVERAGE_POINTS.filter(({ point }) => (counts.get(point) ?? 0) === 0 && (isFast || !(point in FAST_DESCRIPTIONS)));
+}
+
 /** The points that were never reached, for people: one line each; empty when there are none. */
 export function describeUnreached(counts: ReadonlyMap<CoveragePoint, number>): string {
-  return COVERAGE_POINTS.filter(({ point }) => (counts.get(point) ?? 0) === 0)
+  return unreachedIn(counts)
     .map(({ point, description }) => `never reached: ${point} (${description})\n`)
     .join("");
 }
@@ -198,7 +208,7 @@ function onCertificate(cluster: ClusterSeen, { certificate }: FactOf<"certificat
   const { kind, view } = certificate.ballot;
   const seen = seenIn(cluster, view);
   const hadBoth = seen.hasQc && seen.hasTc;
-  if (kind === "vote") seen.hasQc = true;
+  if (isVote(kind)) seen.hasQc = true;
   if (kind === "timeout") seen.hasTc = true;
   if (!hadBoth && seen.hasQc && seen.hasTc) cluster.count("qcAndTcOfOneView");
   if (kind !== "commit" || seen.hasCc) return;
@@ -219,6 +229,8 @@ function onVote(cluster: ClusterSeen, { vote, isResend }: FactOf<"signedVote">):
 
 function evidencePoint(evidence: Evidence): CoveragePoint {
   if (evidence.type === "doubleProposal") return "doubleProposalEvidence";
-  const isOneKind = evidence.first.ballot.kind === evidence.second.ballot.kind;
-  return isOneKind ? "doubleVoteEvidence" : "commitAndTimeoutEvidence";
+  const kinds = [evidence.first.ballot.kind, evidence.second.ballot.kind];
+  if (kinds.includes("keep")) return "commitAndKeepEvidence";
+  if (!kinds.includes("timeout")) return "doubleVoteEvidence";
+  return kinds.includes("commit") ? "commitAndTimeoutEvidence" : "fastVoteAndTimeoutEvidence";
 }

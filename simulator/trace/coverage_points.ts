@@ -3,6 +3,21 @@
 
 export type CoveragePoint = keyof typeof DESCRIPTIONS;
 
+/** The points that need fast finality. */
+export const FAST_DESCRIPTIONS = {
+  fastVoteSigned: "a fast vote was signed",
+  finalByFc: "an FC made a block final",
+  fastBlockFinalByCc: "a block with a fast QC became final by its CC",
+  viewLeftByKc: "a validator left a view by a KC",
+  keptBlockFinal: "a block with a KC became final",
+  fastQcAndKcOfOneView: "a fast QC and a KC of one view were both made",
+  twoKcsOfOneView: "KCs of two blocks of one view were made",
+  ownBlockBeaten: "a validator stored the proof that the block with its fast vote is beaten",
+  beatenByTwoHeaders: "such a proof held two headers of the proposer",
+  fastVoteAndTimeoutEvidence: "evidence of a fast vote and a timeout in one view was stored",
+  commitAndKeepEvidence: "evidence of a commit vote and a keep in one view was stored",
+} as const;
+
 const DESCRIPTIONS = {
   qcAndTcOfOneView: "a QC and a TC of one view were both made",
   lateQcAfterTc: "a validator that had left a view by its TC got the view's QC afterwards",
@@ -77,6 +92,7 @@ const DESCRIPTIONS = {
   badBidRefused: "a sender was blamed for an invalid bid",
   builtOverUnexecuted: "a block was built by a builder while an earlier one of it was not executed",
   builderRestarted: "a builder came back and bid again",
+  ...FAST_DESCRIPTIONS,
 } as const;
 
 /** In the order in which they are reported. */

@@ -6,6 +6,7 @@ import type { BlockHeader } from "../../types/blocks/block.ts";
 import { ZERO_HASH } from "../../types/ids.ts";
 import type { PenaltyReason } from "../../types/sender.ts";
 import type { SignedVote, VoteKind } from "../../types/votes/vote.ts";
+import { isGivingUp, isVote } from "./ballot_kinds.ts";
 import type { CoveragePoint } from "./coverage_points.ts";
 import type { Fact, FactOf } from "./facts.ts";
 import { RecentMap } from "./recent_map.ts";
@@ -24,8 +25,8 @@ export interface ValidatorCoverage {
 const REMEMBERED_MAX = 512;
 
 /** What a validator may sign in a view; with the view, a key. */
-const SIGNED_KINDS = { vote: 0, commit: 1, timeout: 2, proposal: 3 } as const;
-const keyOf = (view: number, kind: VoteKind | "proposal"): number => view * 4 + SIGNED_KINDS[kind];
+const SIGNED_KINDS = { vote: 0, commit: 1, timeout: 2, proposal: 3, fastVote: 4, keep: 5 } as const;
+const keyOf = (view: number, kind: VoteKind | "proposal"): number => view * 6 + SIGNED_KINDS[kind];
 
 export function createValidatorCoverage(index: number, count: Count): ValidatorCoverage {
   const state = new ValidatorState(index, count);
@@ -119,9 +120,9 @@ class ValidatorState {
   saved({ durable }: FactOf<"saved">): void {
     for (const record of durable.records) {
       if (record.proposedHash !== ZERO_HASH) this.#recorded(keyOf(record.view, "proposal"));
-      if (record.votedHash !== ZERO_HASH) this.#recorded(keyOf(record.view, "vote"));
+      if (record.votedHash !== ZERO_HASH) this.#recorded(keyOf(record.view, record.isVoteFast === true ? "fastVote" : "vote"));
       if (record.committedHash !== ZERO_HASH) this.#recorded(keyOf(record.view, "commit"));
-      if (record.hasTimedOut) this.#recorded(keyOf(record.view, "timeout"));
+      if (record.hasTimedOut) this.#recorded(keyOf(record.view, record.isVoteFast === true ? "keep" : "timeout"));
     }
   }
 
@@ -177,7 +178,7 @@ class ValidatorState {
 
   certificate({ certificate }: FactOf<"certificate">): void {
     const { kind, view } = certificate.ballot;
-    if (kind === "vote" && this.#leftByTc.delete(view)) this.count("lateQcAfterTc");
+    if (isVote(kind) && this.#leftByTc.delete(view)) this.count("lateQcAfterTc");
     if (this.#badSignatureIn === undefined || view < this.#badSignatureIn) return;
     if (view === this.#badSignatureIn) this.count("quorumAfterBadSignature");
     this.#badSignatureIn = undefined;
@@ -231,8 +232,8 @@ class ValidatorState {
   }
 
   voteDelivered({ ballot, validator }: SignedVote): void {
-    // A timeout names no block, so two of one view are the same ballot.
-    if (ballot.kind === "timeout") return;
+    // A timeout names no block, so two of one view are the same ballot. Several keeps are allowed.
+    if (isGivingUp(ballot.kind)) return;
     const key = keyOf(ballot.view, ballot.kind) * 64 + validator;
     const first = this.#ballots.get(key);
     if (first === undefined) this.#ballots.set(key, ballot.blockHash);

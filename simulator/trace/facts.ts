@@ -97,7 +97,7 @@ export type Fact =
       readonly atUs: number;
       readonly validator: number;
       readonly view: View;
-      readonly by: "start" | "QC" | "TC" | "CC";
+      readonly by: "start" | "QC" | "TC" | "CC" | "KC";
       readonly leader: ValidatorIndex;
       /** Δ of the last view that it has entered in this turn; absent: it is not known. */
       readonly deltaMs?: number;

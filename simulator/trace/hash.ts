@@ -287,11 +287,17 @@ function foldRecord(fold: Fold, record: SafetyRecord): void {
   fold.integer(record.votedHeight);
   fold.hash(record.committedHash);
   fold.integer(record.committedHeight);
+  if (record.isVoteFast === true) fold.tag("fastVote");
   fold.flag(record.hasTimedOut);
   foldOptionalCertificate(fold, record.admittedBy);
 }
 
-function foldDurable(fold: Fold, { records, blocks, finality, operations, evidence, shares, stop }: Durable): void {
+function foldDurable(fold: Fold, { records, blocks, finality, operations, evidence, shares, stop, beaten = [] }: Durable): void {
+  for (const { ballot, votes, headers } of beaten) {
+    fold.hash(ballot.blockHash);
+    for (const vote of votes) foldVote(fold, vote);
+    fold.integer(headers.length);
+  }
   if (stop !== undefined) fold.tag(stop.type);
   fold.integer(records.length);
   for (const record of records) foldRecord(fold, record);

@@ -3,7 +3,7 @@
 
 import type { Durable } from "../../engine/replica/interface.ts";
 
-export function outlastsPowerCut({ records, blocks, evidence, shares, operations, stop }: Durable): boolean {
-  const isMore = [records, blocks, evidence, shares].some(({ length }) => length > 0) || stop !== undefined;
+export function outlastsPowerCut({ records, blocks, evidence, shares, operations, stop, beaten = [] }: Durable): boolean {
+  const isMore = [records, blocks, evidence, shares, beaten].some(({ length }) => length > 0) || stop !== undefined;
   return isMore || operations.some(({ openings }) => openings.length > 0);
 }

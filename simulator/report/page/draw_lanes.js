@@ -93,7 +93,7 @@ export function drawViews(frame) {
       if (left > scene.width) break;
       const look = END_LOOKS[segment.end];
       // Where views are narrower than a pixel, those that were lost win.
-      if (right - left < 1 && left < painted && segment.end !== "TC") continue;
+      if (right - left < 1 && left < painted && segment.end !== "TC" && segment.end !== "KC") continue;
       const width = Math.max(1, right - left - (right - left > 4 ? 1 : 0));
       painted = left + 1;
       pen.fillStyle = look.color;
@@ -131,6 +131,7 @@ function viewLabel(pen, { segment, look, left, width, bar, isLeader }) {
 const END_WORDS = {
   QC: "left by QC",
   TC: "left by TC (lost)",
+  KC: "left by KC (lost, with its block kept)",
   CC: "left by CC",
   stop: "cut short: it went down",
   end: "still in it at the end",

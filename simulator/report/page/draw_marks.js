@@ -7,7 +7,7 @@ import { arrowsBetween, entriesBetween, laneAt, xOf } from "./scene.js";
 /** More messages than this in one window are not drawn. */
 const ARROWS_MAX = 3_000;
 
-const MARKED = new Set(["proposal", "vote", "commit", "timeout", "final", "byzantineAct", "evidence", "alarm"]);
+const MARKED = new Set(["proposal", "vote", "commit", "timeout", "fastVote", "keep", "final", "byzantineAct", "evidence", "alarm"]);
 
 export function drawArrows(frame) {
   const { pen, scene } = frame;
@@ -115,6 +115,13 @@ export const MARKS = {
     ]),
   vote: (pen, x, y) => rectangle(pen, colorOf("vote"), x - 1.5, y, 3, 6),
   commit: (pen, x, y) => rectangle(pen, colorOf("commit"), x - 2, y - 5, 4, 11),
+  fastVote: (pen, x, y) =>
+    polygon(pen, colorOf("fastVote"), [
+      [x - 3, y - 5],
+      [x + 4, y],
+      [x - 3, y + 5],
+    ]),
+  keep: (pen, x, y) => rectangle(pen, colorOf("keep"), x - 5, y + 2, 10, 3),
   timeout: (pen, x, y) => {
     pen.strokeStyle = colorOf("timeout");
     pen.lineWidth = 2;

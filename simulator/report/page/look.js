@@ -5,6 +5,8 @@ export const KIND_COLORS = {
   vote: ["#2f7d5b", "#6fcb9f"],
   commit: ["#2b6cb0", "#79b4f2"],
   timeout: ["#b8500b", "#f2a25e"],
+  fastVote: ["#4d7c0f", "#a3d65c"],
+  keep: ["#a8326e", "#f08fbf"],
   certificate: ["#0f7c8a", "#5fd0de"],
   transactions: ["#7a7a2e", "#c9c977"],
   status: ["#6b7280", "#a3aebd"],
@@ -18,6 +20,7 @@ export const END_LOOKS = {
   QC: { color: "#2a7552", letter: "Q" },
   CC: { color: "#2b62a6", letter: "C" },
   TC: { color: "#b14e0a", letter: "T" },
+  KC: { color: "#a8326e", letter: "K" },
   stop: { color: "#6a717c", letter: "–" },
   end: { color: "#78808c", letter: "…" },
 };

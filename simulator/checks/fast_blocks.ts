@@ -1,0 +1,99 @@
+/** An honest validator signs the kind of ballot that the block calls for. FF1, FF2, FF15: fast votes for fast blocks and votes for all
+ *  others. FF6: keeps only for fast blocks with a certified parent that a fast vote names. FF8, FF9: no commit vote on a KC, nor on a fast
+ *  QC where every quorum is an FC. */
+
+import { NO_BID } from "../../types/blocks/bid.ts";
+import type { BlockHeader } from "../../types/blocks/block.ts";
+import type { Ballot } from "../../types/votes/vote.ts";
+import { BALLOT_NAMES } from "../trace/ballot_kinds.ts";
+import type { Fact } from "../trace/facts.ts";
+import { RecentMap } from "../trace/recent_map.ts";
+import { type CheckedCluster, type Checker, VIEWS_MAX } from "./checker.ts";
+import { CHAIN_FACTS, type FinalChain } from "./final_chain.ts";
+import { createQuorum } from "./quorum.ts";
+import { holdersOf } from "./sets.ts";
+import { CERTIFICATE_FACTS, type ShownCertificates } from "./shown_certificates.ts";
+import { accuserOf, brief } from "./violations.ts";
+
+/** FF1: copied from the specification. */
+const AFTER_PARENT_MS_MAX = 2_000;
+const ORDINARY_APART = 16;
+
+const accuse = accuserOf("validity", "safety");
+
+export interface FastBlockSources {
+  readonly shown: ShownCertificates;
+  readonly chain: FinalChain;
+  /** Undefined while fast finality is off. */
+  readonly fastFromHeight: () => number | undefined;
+}
+
+export function createFastBlocksChecker(cluster: CheckedCluster, { shown, chain, fastFromHeight }: FastBlockSources): Checker {
+  const { isEveryQuorumFast } = createQuorum(cluster.weights);
+  const count = holdersOf(cluster).length;
+  /** By block hash: the kinds of its valid certificates, and whether a fast vote names it. */
+  const certificates = new RecentMap<string, Set<Ballot["kind"]>>(VIEWS_MAX);
+  const named = new RecentMap<string, true>(VIEWS_MAX);
+
+  function learn(fact: Fact): void {
+    chain.read(fact);
+    for (const { certificate, fault } of shown.read(fact)) {
+      const { kind, blockHash } = certificate.ballot;
+      if (fault === undefined) certificates.set(blockHash, (certificates.get(blockHash) ?? new Set<Ballot["kind"]>()).add(kind));
+    }
+    const carrier = fact.type === "delivered" ? fact.message : fact;
+    if ("vote" in carrier && carrier.vote.ballot.kind === "fastVote") named.set(carrier.vote.ballot.blockHash, true);
+  }
+
+  function findCommitError({ blockHash }: Ballot): string | undefined {
+    const kinds = certificates.get(blockHash);
+    if (kinds === undefined || kinds.has("vote")) return undefined;
+    if (kinds.has("fastVote")) return isEveryQuorumFast ? "whose QC is an FC already" : undefined;
+    return kinds.has("keep") ? "which has only a KC" : undefined;
+  }
+
+  function findVoteError({ kind, blockHash }: Ballot): string | undefined {
+    const fromHeight = fastFromHeight();
+    if (fromHeight === undefined) return kind === "vote" ? undefined : "although fast finality is off";
+    const header = chain.header(blockHash);
+    if (header === undefined) return undefined;
+    const parent = chain.header(header.parentHash);
+    const reason = whyOrdinary(header, parent, fromHeight);
+    const isInTurn = header.proposer === header.view % count;
+    if (kind === "vote") return reason === undefined && parent !== undefined && isInTurn ? "which is a fast block" : undefined;
+    if (reason !== undefined) return `which is ordinary: ${reason}`;
+    const ofParent = certificates.get(header.parentHash);
+    if (ofParent === undefined && header.parentHash !== cluster.genesisHash) return "whose parent nobody has shown to be certified";
+    if (kind === "keep") return named.has(blockHash) ? undefined : "which no fast vote names";
+    return isInTurn || (isEveryQuorumFast && ofParent?.has("fastVote") === true)
+      ? undefined
+      : "whose proposer may not be the only leader of the view";
+  }
+
+  return {
+    invariant: "validity",
+    interests: [...CERTIFICATE_FACTS, ...CHAIN_FACTS, "signedVote", "delivered vote"],
+    observe(fact) {
+      learn(fact);
+      if (fact.type !== "signedVote" || fact.vote.ballot.kind === "timeout" || !cluster.honest.has(fact.validator)) return undefined;
+      const { ballot } = fact.vote;
+      const error = ballot.kind === "commit" ? findCommitError(ballot) : findVoteError(ballot);
+      if (error === undefined) return undefined;
+      const detail = `Validator ${fact.validator} signed a ${BALLOT_NAMES[ballot.kind]} for block ${brief(ballot.blockHash)} of view ${ballot.view}, ${error}.`;
+      return accuse(fact.atUs, [fact.validator], detail);
+    },
+  };
+}
+
+/** FF1 without its condition on the proposer. `parent` is undefined for genesis, and for a header that is forgotten. */
+function whyOrdinary(header: BlockHeader, parent: BlockHeader | undefined, fromHeight: number): string | undefined {
+  if (header.executedHeight < fromHeight) return `it names an executed height below ${fromHeight}`;
+  if (header.transactionCount === 0 && header.bidHash === NO_BID) return "it is empty";
+  if (header.end !== undefined) return "it closes its epoch";
+  if (header.parentView !== header.view - 1) return "it skips a view";
+  if (parent === undefined) return undefined;
+  if (header.rules !== parent.rules) return "it changes the rules";
+  if (header.timeMs - parent.timeMs > AFTER_PARENT_MS_MAX) return "its parent is too old";
+  const hasPassed = header.executedHeight - (header.executedHeight % ORDINARY_APART) > parent.executedHeight;
+  return hasPassed ? `its executed height reaches a multiple of ${ORDINARY_APART}` : undefined;
+}
