@@ -19,7 +19,7 @@ import { runScenario, ScenarioError } from "../simulator/run.ts";
 import { clustersOf } from "../simulator/scenario/clusters.ts";
 import { describeScenario } from "../simulator/scenario/describe.ts";
 import { expandEpochSeed, expandSeed } from "../simulator/scenario/expand.ts";
-import { withFastFinality } from "../simulator/scenario/finality.ts";
+import { seedWithFastFinality, withFastFinality } from "../simulator/scenario/finality.ts";
 import { findScenario } from "../simulator/scenario/library.ts";
 import { writeScenario } from "../simulator/scenario/write.ts";
 import { shrink } from "../simulator/shrink.ts";
@@ -94,7 +94,7 @@ function* casesOf(options: SimulateOptions, startedMs: number): Generator<SweepC
   const endMs = options.lastsMs === undefined ? undefined : startedMs + options.lastsMs;
   for (let seed = options.first; endMs === undefined ? seed <= options.last : performance.now() < endMs; seed++) {
     const scenario = seedWithChosen(options.epochs ? expandEpochSeed(seed) : expandSeed(seed), options);
-    yield { name: scenario.name, seed, scenario: isFast ? withFastFinality(scenario) : scenario };
+    yield { name: scenario.name, seed, scenario: isFast ? seedWithFastFinality(scenario) : scenario };
   }
 }
 

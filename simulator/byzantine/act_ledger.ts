@@ -5,6 +5,7 @@
 import type { Justification } from "../../types/blocks/block.ts";
 import { Signers } from "../../types/votes/validator_set.ts";
 import type { Ballot, Certificate } from "../../types/votes/vote.ts";
+import { areEvidence } from "../trace/ballot_kinds.ts";
 import type { WireMessage } from "../trace/facts.ts";
 import { ballotName } from "./ballots.ts";
 import { createFifoMap } from "./memory.ts";
@@ -17,6 +18,8 @@ export interface ActLedger {
   readonly passVote: (ballot: Ballot) => readonly Ballot[];
   /** Records a ballot that the strategy signs. */
   noteOwn(ballot: Ballot): void;
+  /** Records and signs one. */
+  sign(ballot: Ballot, context: ByzantineContext): WireMessage;
   hasSigned(ballot: Ballot): boolean;
   /** Did we sign something of this view that no honest validator signs together with `ballot`? */
   contradicts(ballot: Ballot): boolean;
@@ -58,8 +61,12 @@ export function createActLedger(): ActLedger {
       return [ballot];
     },
     noteOwn: (ballot) => note(viewOf(ballot.view).own, ballot),
+    sign(ballot, context) {
+      note(viewOf(ballot.view).own, ballot);
+      return { type: "vote", vote: context.signVote(ballot) };
+    },
     hasSigned: (ballot) => signedIn(ballot.view).some((signed) => ballotName(signed) === ballotName(ballot)),
-    contradicts: (ballot) => signedIn(ballot.view).some((signed) => areContradictory(signed, ballot)),
+    contradicts: (ballot) => signedIn(ballot.view).some((signed) => areEvidence(signed, ballot)),
     signedIn,
     concealed(message, context) {
       if (message.type === "signatures") {
@@ -88,11 +95,4 @@ function certificatesIn(message: WireMessage): readonly Certificate[] {
 
 function justifying({ parentCertificate, timeoutCertificates }: Justification): readonly Certificate[] {
   return parentCertificate === undefined ? timeoutCertificates : [parentCertificate, ...timeoutCertificates];
-}
-
-/** Whether R2, R4 and R5 forbid signing both ballots of one view: two of one kind, or a commit vote and a timeout. */
-function areContradictory(left: Ballot, right: Ballot): boolean {
-  if (left.view !== right.view || ballotName(left) === ballotName(right)) return false;
-  if (left.kind === right.kind) return true;
-  return left.kind !== "vote" && right.kind !== "vote";
 }

@@ -6,7 +6,7 @@ import type { Durable } from "../../engine/replica/interface.ts";
 import type { BlockHash } from "../../types/ids.ts";
 import type { Ballot } from "../../types/votes/vote.ts";
 import { createActLedger } from "./act_ledger.ts";
-import { ballotFor, honestOf, properSubset, withKind } from "./ballots.ts";
+import { type BlockKind, honestOf, properSubset, voteFor, withKind } from "./ballots.ts";
 import { inventHash } from "./inventions.ts";
 import { createFifoMap } from "./memory.ts";
 import type { ByzantineContext, Strategy } from "./strategy.ts";
@@ -27,7 +27,7 @@ export function createAmnesia(): Strategy {
   return {
     beforeVote: acts.passVote,
     onReceive(message, _from, context) {
-      if (message.type === "proposal") blocks.put(message.proposal.header.view, ballotFor("vote", message.proposal.header));
+      if (message.type === "proposal") blocks.put(message.proposal.header.view, voteFor(message.proposal.header, context));
       return acts.concealed(message, context);
     },
     onPersist(given, context) {
@@ -73,12 +73,13 @@ export function createAmnesia(): Strategy {
 
 function otherThan(first: Ballot, { other, context }: { readonly other: Ballot | undefined; readonly context: ByzantineContext }): Ballot {
   if (first.kind === "commit") return withKind(first, "timeout");
+  if (first.kind === "keep") return withKind(first, "commit");
   if (first.kind === "timeout") return other === undefined ? invented(first, "commit", context) : withKind(other, "commit");
   if (other !== undefined && other.blockHash !== first.blockHash) return other;
-  return invented(first, "vote", context);
+  return invented(first, first.kind, context);
 }
 
-function invented(ballot: Ballot, kind: "vote" | "commit", context: ByzantineContext): Ballot {
+function invented(ballot: Ballot, kind: BlockKind, context: ByzantineContext): Ballot {
   const height = ballot.kind === "timeout" ? context.status.finalHeight : ballot.height;
   return { ...ballot, kind, height, blockHash: inventHash<BlockHash>(context.stream) };
 }

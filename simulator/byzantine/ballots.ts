@@ -1,11 +1,17 @@
 /** Side-effect-free helpers for strategies: lists of other validators, ballots for blocks, and ballot names. */
 
 import { hashHeader } from "../../crypto/hashes.ts";
+import { NO_BID } from "../../types/blocks/bid.ts";
 import type { BlockHeader } from "../../types/blocks/block.ts";
 import { Epoch, ValidatorIndex } from "../../types/ids.ts";
 import { type Ballot, timeoutBallot, type VoteKind } from "../../types/votes/vote.ts";
 import type { WireMessage } from "../trace/facts.ts";
 import type { ByzantineContext, Outgoing } from "./strategy.ts";
+
+/** The kinds of ballots that name a block. */
+export type BlockKind = Exclude<VoteKind, "timeout">;
+
+const BLOCK_KINDS: readonly BlockKind[] = ["vote", "commit", "fastVote", "keep"];
 
 /** Everybody else, ascending. */
 export function othersOf(context: ByzantineContext): readonly ValidatorIndex[] {
@@ -22,9 +28,35 @@ export function isConspiracy(context: ByzantineContext): boolean {
   return context.byzantineValidators.length > 1;
 }
 
-export function ballotFor(kind: "vote" | "commit", header: BlockHeader): Ballot {
+export function ballotFor(kind: BlockKind, header: BlockHeader): Ballot {
   return { kind, epoch: header.epoch, view: header.view, height: header.height, blockHash: hashHeader(header) };
 }
+
+/** The vote that honest validators most likely sign for this block. It is a guess, since FF1 also depends on the parent. */
+export function voteFor(header: BlockHeader, { isFast }: ByzantineContext): Ballot {
+  const hasContent = header.transactionCount > 0 || header.bidHash !== NO_BID;
+  return ballotFor(isFast && hasContent && header.parentView === header.view - 1 ? "fastVote" : "vote", header);
+}
+
+/** A vote for the block, and the ballots that may follow it. */
+export function ballotsFor(header: BlockHeader, context: ByzantineContext): readonly Ballot[] {
+  const vote = voteFor(header, context);
+  return [vote, withKind(vote, "commit"), ...(vote.kind === "fastVote" ? [withKind(vote, "keep")] : [])];
+}
+
+/** Any kind that names a block and that the chain uses. */
+export function drawKind({ isFast, stream }: ByzantineContext): BlockKind {
+  if (isFast) return stream.pick(BLOCK_KINDS);
+  return stream.chance(0.5) ? "vote" : "commit";
+}
+
+/** For each kind, one that would say more if a signature were taken for it; a commit vote says the most. */
+export const CONFUSED_KINDS: Readonly<Record<BlockKind, BlockKind>> = {
+  vote: "commit",
+  commit: "vote",
+  fastVote: "commit",
+  keep: "fastVote",
+};
 
 /** The same block under another kind; a timeout names no block. */
 export function withKind(ballot: Ballot, kind: VoteKind): Ballot {

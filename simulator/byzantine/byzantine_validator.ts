@@ -50,7 +50,10 @@ interface Role {
 }
 
 export function createByzantineValidator(parts: ByzantineParts): ByzantineMachine {
-  const roles = parts.roles.map((role): Role => ({ strategy: STRATEGY_FACTORIES[role.strategy](), context: contextOf(parts, role) }));
+  let isFast = false;
+  const roles = parts.roles.map(
+    (role): Role => ({ strategy: STRATEGY_FACTORIES[role.strategy](), context: contextOf(parts, role, () => isFast) }),
+  );
 
   /** Passes items through one hook of every strategy that has it. */
   function through<Item>(first: Item, hook: (role: Role, item: Item) => readonly Item[] | undefined): readonly Item[] {
@@ -60,13 +63,19 @@ export function createByzantineValidator(parts: ByzantineParts): ByzantineMachin
   }
 
   return {
-    ballots: (ballot) => through(ballot, ({ strategy, context }, item) => strategy.beforeVote?.(item, context)),
+    ballots(ballot) {
+      isFast ||= ballot.kind === "fastVote";
+      return through(ballot, ({ strategy, context }, item) => strategy.beforeVote?.(item, context));
+    },
     proposals: (proposal) => through(proposal, ({ strategy, context }, item) => strategy.beforeProposal?.(item, context)),
     outgoing: (message, route) =>
       through<Outgoing>({ message, delayMs: 0 }, ({ strategy, context }, item) =>
         strategy.onSend?.(item.message, route, context)?.map((each) => ({ message: each.message, delayMs: each.delayMs + item.delayMs })),
       ),
-    incoming: (message, from) => through(message, ({ strategy, context }, item) => strategy.onReceive?.(item, from, context)),
+    incoming(message, from) {
+      isFast ||= message.type === "vote" && message.vote.ballot.kind === "fastVote";
+      return through(message, ({ strategy, context }, item) => strategy.onReceive?.(item, from, context));
+    },
     persisted(durable) {
       let kept: Durable | undefined = durable;
       for (const { strategy, context } of roles) {
@@ -89,7 +98,7 @@ export function createByzantineValidator(parts: ByzantineParts): ByzantineMachin
 /** Views whose decision is remembered. */
 const DECISIONS_MAX = 4_096;
 
-function contextOf(parts: ByzantineParts, role: ByzantineRole): ByzantineContext {
+function contextOf(parts: ByzantineParts, role: ByzantineRole, isFast: () => boolean): ByzantineContext {
   const name = `traitor/${role.validator}/${role.strategy}`;
   const decisions = createStream(parts.seed, `${name}/acts`);
   const decided = new Map<number, boolean>();
@@ -104,6 +113,9 @@ function contextOf(parts: ByzantineParts, role: ByzantineRole): ByzantineContext
     stream: createStream(parts.seed, name),
     get status() {
       return parts.status();
+    },
+    get isFast() {
+      return isFast();
     },
     get byzantineValidators() {
       return parts.byzantineValidators;

@@ -4,7 +4,7 @@ import { type BlockHash, Height, ValidatorIndex, View } from "../../types/ids.ts
 import { VALIDATORS_MAX } from "../../types/limits.ts";
 import { Signers } from "../../types/votes/validator_set.ts";
 import type { Certificate } from "../../types/votes/vote.ts";
-import { withKind } from "./ballots.ts";
+import { CONFUSED_KINDS, withKind } from "./ballots.ts";
 import { everybody, inventBlsSignature, inventHash } from "./inventions.ts";
 import type { ByzantineContext } from "./strategy.ts";
 
@@ -109,7 +109,7 @@ function foreignAggregate(certificate: Certificate, other: Certificate, context:
   return { ...certificate, signature: isOfAnother ? other.signature : inventBlsSignature(context.stream) };
 }
 
-/** A QC as a CC, a CC as a QC, either as a TC, or a TC as the CC of a nonexistent block. */
+/** A QC as a CC or FC, a KC as an FC, a CC as a QC, any of them as a TC, or a TC as the CC of a nonexistent block. */
 function anotherKind(certificate: Certificate, _other: Certificate, context: ByzantineContext): Certificate {
   const { ballot } = certificate;
   if (ballot.kind === "timeout") {
@@ -117,5 +117,5 @@ function anotherKind(certificate: Certificate, _other: Certificate, context: Byz
     return { ...certificate, ballot: { ...ballot, kind: "commit", height, blockHash: inventHash<BlockHash>(context.stream) } };
   }
   if (context.stream.chance(0.3)) return { ...certificate, ballot: withKind(ballot, "timeout") };
-  return { ...certificate, ballot: withKind(ballot, ballot.kind === "vote" ? "commit" : "vote") };
+  return { ...certificate, ballot: withKind(ballot, context.isFast && ballot.kind === "vote" ? "fastVote" : CONFUSED_KINDS[ballot.kind]) };
 }

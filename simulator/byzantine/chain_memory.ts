@@ -5,9 +5,10 @@ import { bodyRootOf, hashHeader } from "../../crypto/hashes.ts";
 import type { BlockHeader, Proposal } from "../../types/blocks/block.ts";
 import { type BlockHash, Height, TimestampMs, type ValidatorIndex } from "../../types/ids.ts";
 import type { Certificate, VoteKind } from "../../types/votes/vote.ts";
+import { isCertifying } from "../trace/ballot_kinds.ts";
 import type { WireMessage } from "../trace/facts.ts";
 import type { ActLedger } from "./act_ledger.ts";
-import { ballotFor } from "./ballots.ts";
+import { ballotsFor } from "./ballots.ts";
 import { createFifoMap } from "./memory.ts";
 import type { ByzantineContext, UnsignedProposal } from "./strategy.ts";
 
@@ -17,6 +18,7 @@ export interface ChainMemory {
   header(blockHash: BlockHash): BlockHeader | undefined;
   /** The first header seen for a view. */
   headerOf(view: number): BlockHeader | undefined;
+  /** The first one seen. "vote" stands for whatever certifies a parent: a QC of either kind, or a KC. */
   certificate(kind: VoteKind, view: number): Certificate | undefined;
   /** TCs of all views between the two, ascending; undefined where one is missing. */
   timeoutsBetween(views: { readonly after: number; readonly before: number }): readonly Certificate[] | undefined;
@@ -61,7 +63,7 @@ export function createChainMemory(): ChainMemory {
   };
 }
 
-const nameOf = (kind: VoteKind, view: number): string => `${kind}/${view}`;
+const nameOf = (kind: VoteKind, view: number): string => `${isCertifying(kind) ? "vote" : kind}/${view}`;
 
 /** Moves `header` onto another parent, from which its height, time and executed height follow. It keeps its executed height if the new
  *  parent allows that, and otherwise takes the parent's. */
@@ -88,7 +90,7 @@ export function emptyBlockOver(
   return overParent(empty, parent);
 }
 
-/** Sends a vote and a commit vote for a block to all `recipients` at once, without the replica's knowledge. */
+/** Sends every ballot that supports a block to all `recipients` at once, without the replica's knowledge. */
 export function support(
   { header }: Pick<UnsignedProposal, "header">,
   {
@@ -97,8 +99,7 @@ export function support(
     context,
   }: { readonly acts: ActLedger; readonly recipients: readonly ValidatorIndex[]; readonly context: ByzantineContext },
 ): void {
-  for (const kind of ["vote", "commit"] as const) {
-    const ballot = ballotFor(kind, header);
+  for (const ballot of ballotsFor(header, context)) {
     acts.noteOwn(ballot);
     const vote = context.signVote(ballot);
     for (const to of recipients) context.send(to, { type: "vote", vote }, 0);

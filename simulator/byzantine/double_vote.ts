@@ -5,7 +5,7 @@
 import type { BlockHash } from "../../types/ids.ts";
 import type { Ballot } from "../../types/votes/vote.ts";
 import { type ActLedger, createActLedger } from "./act_ledger.ts";
-import { ballotFor, honestOf, isConspiracy, withKind } from "./ballots.ts";
+import { honestOf, isConspiracy, voteFor, withKind } from "./ballots.ts";
 import { inventHash } from "./inventions.ts";
 import { createFifoMap, type FifoMap } from "./memory.ts";
 import { createMirror } from "./mirror.ts";
@@ -42,7 +42,7 @@ export function createDoubleVote(): Strategy {
       return isOpen ? [{ message, delayMs: 0 }] : mirror.onSend(message, route, context);
     },
     onReceive(message, from, context) {
-      if (message.type === "proposal") voteForAll(memory, ballotFor("vote", message.proposal.header), context);
+      if (message.type === "proposal") voteForAll(memory, voteFor(message.proposal.header, context), context);
       return mirror.onReceive(message, from, context);
     },
   };
@@ -57,7 +57,10 @@ function contradictionOf(ballot: Ballot, { blocks, acts }: Memory, context: Byza
   const known = (blocks.get(ballot.view) ?? []).find(({ blockHash }) => blockHash !== ballot.blockHash);
   switch (ballot.kind) {
     case "vote":
+    case "fastVote":
       return known ?? { ...ballot, blockHash: inventHash<BlockHash>(context.stream) };
+    case "keep":
+      return withKind(ballot, "commit");
     case "commit":
       return withKind(ballot, "timeout");
     case "timeout": {

@@ -1,5 +1,6 @@
 /** Times out on entering a view that another validator leads. R5: only the leader's own Timeout makes others time out, and fewer than a
- *  quorum of other Timeouts do not, or one validator could end every view. It casts no commit vote in that view, so it never equivocates. */
+ *  quorum of other Timeouts do not, or one validator could end every view. It casts no commit vote or fast vote in that view, so it
+ *  never equivocates. */
 
 import { View } from "../../types/ids.ts";
 import { timeoutBallot } from "../../types/votes/vote.ts";
@@ -15,7 +16,7 @@ export function createEarlyTimeout(): Strategy {
   const left = createFifoMap<number, true>(VIEWS_MAX);
   return {
     beforeVote(ballot) {
-      if (ballot.kind === "commit" && left.has(ballot.view)) return [];
+      if ((ballot.kind === "commit" || ballot.kind === "fastVote") && left.has(ballot.view)) return [];
       acts.noteMachine(ballot);
       return [ballot];
     },

@@ -4,7 +4,7 @@
 
 import type { ValidatorIndex } from "../../types/ids.ts";
 import { createActLedger } from "./act_ledger.ts";
-import { ballotFor, honestOf, isConspiracy, unchanged } from "./ballots.ts";
+import { honestOf, isConspiracy, unchanged, voteFor } from "./ballots.ts";
 import { createFifoMap } from "./memory.ts";
 import { createMirror, type Mirror } from "./mirror.ts";
 import type { ByzantineContext, Strategy, UnsignedProposal } from "./strategy.ts";
@@ -54,7 +54,7 @@ function planFor(blocks: readonly UnsignedProposal[], mirror: Mirror, context: B
   const isCareless = !isConspiracy(context) && context.stream.chance(CARELESS_CHANCE);
   for (const [index, validator] of honest.entries()) {
     const chosen = blocks[Math.floor((index * blocks.length) / honest.length)] as UnsignedProposal;
-    mirror.assign(validator, ballotFor("vote", chosen.header), context);
+    mirror.assign(validator, voteFor(chosen.header, context), context);
     plan.set(validator, isCareless && index === 0 ? blocks.map(hashOf) : [hashOf(chosen)]);
   }
   return plan;

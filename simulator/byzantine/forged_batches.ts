@@ -14,12 +14,18 @@ export function createForgedBatches(): Strategy {
   return {
     onSend(message, { to }, context) {
       if (message.type !== "transactions") return unchanged(message);
-      const model = message.transactions.find((bytes) => bytes[0] === TRANSACTION_KINDS.open && bytes.length > NONCE_AT);
+      const model = message.transactions.find(isForgeable);
       if (model === undefined || !context.acts(context.status.view)) return unchanged(message);
-      const forged = model.slice();
-      forged[NONCE_AT] = (forged[NONCE_AT] as number) ^ NONCE_STEP;
       context.note(context.status.view, `puts a forged transaction into a batch for ${to}`);
-      return unchanged({ ...message, transactions: [...message.transactions, forged] });
+      return unchanged({ ...message, transactions: [...message.transactions, forgeryOf(model)] });
     },
   };
+}
+
+export const isForgeable = (bytes: Uint8Array): boolean => bytes[0] === TRANSACTION_KINDS.open && bytes.length > NONCE_AT;
+
+export function forgeryOf(model: Uint8Array): Uint8Array {
+  const forged = model.slice();
+  forged[NONCE_AT] = (forged[NONCE_AT] as number) ^ NONCE_STEP;
+  return forged;
 }

@@ -8,7 +8,7 @@ import { type BlockHash, Height, TimestampMs, type ValidatorIndex, View } from "
 import { Signers } from "../../types/votes/validator_set.ts";
 import { type Ballot, type SignedVote, timeoutBallot } from "../../types/votes/vote.ts";
 import type { WireMessage } from "../trace/facts.ts";
-import { ballotFor, othersOf } from "./ballots.ts";
+import { ballotFor, drawKind, othersOf } from "./ballots.ts";
 import { inventBlsSignature, inventCertificate, inventEd25519Signature, inventHash } from "./inventions.ts";
 import { createSample, type Sample } from "./memory.ts";
 import type { ByzantineContext, Strategy } from "./strategy.ts";
@@ -69,7 +69,7 @@ function forgedMessage(view: View, seen: Seen, context: ByzantineContext): WireM
 function ballotIn(view: View, seen: Seen, context: ByzantineContext): Ballot {
   const { stream, status } = context;
   if (stream.chance(0.3)) return timeoutBallot(context.status.epoch, view);
-  const kind = stream.chance(0.5) ? "vote" : "commit";
+  const kind = drawKind(context);
   const real = seen.proposals.pickLate(stream);
   if (real !== undefined && stream.chance(0.6)) return ballotFor(kind, real.header);
   return { kind, epoch: context.status.epoch, view, height: Height.next(status.finalHeight), blockHash: inventHash<BlockHash>(stream) };

@@ -7,7 +7,7 @@ import { FUTURE_VIEWS_MAX } from "../../types/limits.ts";
 import { type Ballot, timeoutBallot } from "../../types/votes/vote.ts";
 import type { WireMessage } from "../trace/facts.ts";
 import type { Stream } from "../trace/streams.ts";
-import { othersOf } from "./ballots.ts";
+import { drawKind, othersOf } from "./ballots.ts";
 import { inventBlsSignature, inventCertificate, inventHash } from "./inventions.ts";
 import type { ByzantineContext, Strategy, UnsignedProposal } from "./strategy.ts";
 
@@ -74,7 +74,7 @@ function ballotIn(view: View, context: ByzantineContext): Ballot {
   if (stream.chance(0.4)) return timeoutBallot(context.status.epoch, view);
   const height = Height.plus(status.finalHeight, stream.between(1, 1_000));
   return {
-    kind: stream.chance(0.5) ? "vote" : "commit",
+    kind: drawKind(context),
     epoch: context.status.epoch,
     view,
     height,

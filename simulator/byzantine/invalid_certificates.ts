@@ -3,6 +3,7 @@
 
 import type { ValidatorIndex } from "../../types/ids.ts";
 import type { Certificate } from "../../types/votes/vote.ts";
+import { isCertifying } from "../trace/ballot_kinds.ts";
 import { othersOf, unchanged } from "./ballots.ts";
 import { forge } from "./certificate_forgery.ts";
 import { createSample, type Sample } from "./memory.ts";
@@ -54,14 +55,14 @@ function sendOne(to: ValidatorIndex, seen: Sample<Certificate>, context: Byzanti
   context.send(to, { type: "certificate", certificate: forge(base, other, context).certificate }, 0);
 }
 
-/** The codec insists on a QC for the parent, so a forgery of another kind is turned back into one. */
+/** The codec insists on a QC or KC for the parent, so a forgery of another kind is turned back into one. */
 function withForgedJustification(
   proposal: UnsignedProposal,
   parent: Certificate,
   context: ByzantineContext,
 ): { readonly proposal: UnsignedProposal; readonly name: string } {
   const forged = forge(parent, proposal.timeoutCertificates[0] ?? parent, context);
-  const isQuorum = forged.certificate.ballot.kind === "vote";
+  const isQuorum = isCertifying(forged.certificate.ballot.kind);
   const parentCertificate = isQuorum
     ? forged.certificate
     : { ...forged.certificate, ballot: parent.ballot, signers: new Uint8Array(parent.signers.length) };

@@ -1,9 +1,9 @@
 /** Attests every batch that it receives or sends without a check, ahead of its own batch and twice, and votes for every proposal. Beside
  *  `forgedBatches`, of this or another validator, it vouches for forgeries (SP11). */
 
-import { batchIdOf, hashEach, hashHeader } from "../../crypto/hashes.ts";
+import { batchIdOf, hashEach } from "../../crypto/hashes.ts";
 import type { WireMessage } from "../trace/facts.ts";
-import { honestOf, unchanged } from "./ballots.ts";
+import { honestOf, unchanged, voteFor } from "./ballots.ts";
 import type { ByzantineContext, Strategy } from "./strategy.ts";
 
 /** How much later than its attestations a batch leaves. */
@@ -21,7 +21,7 @@ export function createLyingChecker(): Strategy {
       const { view } = context.status;
       if ((message.type !== "transactions" && message.type !== "proposal") || !context.acts(view)) return [message];
       context.note(view, message.type === "proposal" ? `votes for a block of ${from} unchecked` : `attests a batch of ${from} unchecked`);
-      const lie = message.type === "transactions" ? attestationOf(message.transactions, context) : voteFor(message, context);
+      const lie = message.type === "transactions" ? attestationOf(message.transactions, context) : voteOn(message, context);
       for (const to of honestOf(context)) context.send(to, lie, 0);
       return [message];
     },
@@ -32,7 +32,6 @@ function attestationOf(transactions: readonly Uint8Array[], { status }: Byzantin
   return { type: "attestation", epoch: status.epoch, batchId: batchIdOf(hashEach(transactions)) };
 }
 
-function voteFor({ proposal: { header } }: Extract<WireMessage, { type: "proposal" }>, context: ByzantineContext): WireMessage {
-  const { epoch, view, height } = header;
-  return { type: "vote", vote: context.signVote({ kind: "vote", epoch, view, height, blockHash: hashHeader(header) }) };
+function voteOn({ proposal: { header } }: Extract<WireMessage, { type: "proposal" }>, context: ByzantineContext): WireMessage {
+  return { type: "vote", vote: context.signVote(voteFor(header, context)) };
 }

@@ -5,6 +5,7 @@
 import type { ValidatorIndex } from "../../types/ids.ts";
 import type { Ballot, Certificate } from "../../types/votes/vote.ts";
 import type { MessageKind } from "../scenario/manifest.ts";
+import { isGivingUp, isVote } from "../trace/ballot_kinds.ts";
 import type { WireMessage } from "../trace/facts.ts";
 import type { ActLedger } from "./act_ledger.ts";
 import { ballotName, isConspiracy, isSameBallot, unchanged, withKind } from "./ballots.ts";
@@ -47,7 +48,7 @@ export function createMirror(acts: ActLedger): Mirror {
       sent.put(`${ballotName(ballot)}/${route.to}`, true);
       return unchanged(message);
     }
-    return unchanged(signAnew(withKind(theirs, ballot.kind), route.to, context));
+    return unchanged(signAnew(isVote(ballot.kind) ? theirs : withKind(theirs, ballot.kind), route.to, context));
   }
 
   /** A repeated vote gets the response again: its sender is stuck, and the first response may be lost. */
@@ -101,13 +102,14 @@ function isForeignTo(validator: ValidatorIndex, ballot: Ballot, context: Byzanti
   return ballot.kind !== "timeout" && theirs !== undefined && theirs.blockHash !== ballot.blockHash;
 }
 
-/** What an honest validator voted for in a view is its branch there, whatever was planned; timeouts name none. */
+/** What an honest validator voted for in a view is its branch there, whatever was planned; timeouts and keeps do not show it. */
 function learnBranch(context: ByzantineContext, validator: ValidatorIndex, ballot: Ballot): void {
-  if (ballot.kind === "timeout") return;
+  if (isGivingUp(ballot.kind)) return;
   const name = `${ballot.view}/${validator}`;
   const branches = branchesOf(context);
   const known = branches.get(name);
-  if (known === undefined || !isSameBallot(known, withKind(ballot, "vote"))) branches.put(name, withKind(ballot, "vote"));
+  if (isVote(ballot.kind)) branches.put(name, ballot);
+  else if (known === undefined || !isSameBallot(known, withKind(ballot, known.kind))) branches.put(name, withKind(ballot, "vote"));
 }
 
 function branchOf(context: ByzantineContext, view: number, validator: ValidatorIndex): Ballot | undefined {

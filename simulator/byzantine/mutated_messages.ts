@@ -7,7 +7,7 @@ import { decodeMessage, encodeMessage, type Message } from "../../types/message.
 import type { Ballot, Certificate } from "../../types/votes/vote.ts";
 import type { WireMessage } from "../trace/facts.ts";
 import type { Stream } from "../trace/streams.ts";
-import { othersOf, unchanged } from "./ballots.ts";
+import { CONFUSED_KINDS, othersOf, unchanged } from "./ballots.ts";
 import { createSample } from "./memory.ts";
 import type { Strategy } from "./strategy.ts";
 
@@ -97,7 +97,7 @@ function mutateBallot(ballot: Ballot, stream: Stream): Ballot {
     default:
       if (ballot.kind === "timeout") return { ...ballot, view: View.plus(ballot.view, 16) };
       if (stream.chance(0.5)) return { ...ballot, height: Height.next(ballot.height) };
-      return { ...ballot, kind: ballot.kind === "vote" ? "commit" : "vote" };
+      return { ...ballot, kind: CONFUSED_KINDS[ballot.kind] };
   }
 }
 

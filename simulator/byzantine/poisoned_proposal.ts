@@ -4,6 +4,7 @@
 
 import type { ValidatorIndex } from "../../types/ids.ts";
 import type { Certificate } from "../../types/votes/vote.ts";
+import { isVote } from "../trace/ballot_kinds.ts";
 import { honestOf, unchanged } from "./ballots.ts";
 import type { ByzantineContext, Strategy, UnsignedProposal } from "./strategy.ts";
 
@@ -35,7 +36,7 @@ export function createPoisonedProposal(): Strategy {
     onReceive(message, from, context) {
       if (done === undefined || done.hasVoted || message.type !== "vote" || message.vote.validator !== from) return [message];
       const { ballot } = message.vote;
-      if (ballot.kind !== "vote" || ballot.view !== done.view || context.byzantineValidators.includes(from)) return [message];
+      if (!isVote(ballot.kind) || ballot.view !== done.view || context.byzantineValidators.includes(from)) return [message];
       done.hasVoted = true;
       const vote = context.signVote(ballot);
       for (const to of honestOf(context)) if (to !== done.leftOut) context.send(to, { type: "vote", vote }, 0);

@@ -18,21 +18,27 @@ import { createEarlyTimeout } from "./early_timeout.ts";
 import { createEmptyClaims } from "./empty_claims.ts";
 import { createEquivocatingLeader } from "./equivocating_leader.ts";
 import { createFalseFailures } from "./false_failures.ts";
+import { createFastVoteAndTimeout } from "./fast_vote_and_timeout.ts";
 import { createForgedBatches } from "./forged_batches.ts";
 import { createForgedVotes } from "./forged_votes.ts";
 import { createFutureViewFlood } from "./future_view_flood.ts";
 import { createInvalidCertificates } from "./invalid_certificates.ts";
+import { createKeepEverything } from "./keep_everything.ts";
+import { createKeptFork } from "./kept_fork.ts";
 import { createKeygenCheating } from "./keygen_cheating.ts";
 import { createLyingChecker } from "./lying_checker.ts";
 import { createMalformedMessages } from "./malformed_messages.ts";
+import { createMixedVotes } from "./mixed_votes.ts";
 import { createMutatedMessages } from "./mutated_messages.ts";
 import { createNearlyTrueAnswers } from "./nearly_true_answers.ts";
 import { createOtherBodies } from "./other_bodies.ts";
 import { createOtherOpenings } from "./other_openings.ts";
 import { createOtherRules } from "./other_rules.ts";
 import { createOutOfTurn } from "./out_of_turn.ts";
+import { createPhantomBlocks } from "./phantom_blocks.ts";
 import { createPoisonedBlocks } from "./poisoned_blocks.ts";
 import { createPoisonedProposal } from "./poisoned_proposal.ts";
+import { createPrivateCertificate } from "./private_certificate.ts";
 import { createRelayedForgeries } from "./relayed_forgeries.ts";
 import { createReturnedProposals } from "./returned_proposals.ts";
 import { createRevokedBlock } from "./revoked_block.ts";
@@ -108,4 +114,10 @@ export const STRATEGY_FACTORIES: Readonly<Record<StrategyName, StrategyFactory>>
   wrongCommits: createWrongCommits,
   lyingChecker: createLyingChecker,
   silentChecker: createSilentChecker,
+  fastVoteAndTimeout: createFastVoteAndTimeout,
+  keepEverything: createKeepEverything,
+  phantomBlocks: createPhantomBlocks,
+  mixedVotes: createMixedVotes,
+  privateCertificate: createPrivateCertificate,
+  keptFork: createKeptFork,
 };

@@ -4,7 +4,7 @@
 
 import { type ValidatorIndex, View } from "../../types/ids.ts";
 import { type Ballot, timeoutBallot } from "../../types/votes/vote.ts";
-import { ballotFor, honestOf } from "./ballots.ts";
+import { ballotsFor, honestOf } from "./ballots.ts";
 import { inventBlsSignature } from "./inventions.ts";
 import type { ByzantineContext, Strategy } from "./strategy.ts";
 
@@ -21,7 +21,7 @@ export function createRelayedForgeries(): Strategy {
       if (!context.acts(header.view)) return [message];
       context.note(header.view, "passes on votes for the block that nobody has signed yet");
       for (const victim of honestOf(context))
-        for (const kind of ["vote", "commit"] as const) forge(victim, ballotFor(kind, header), { delayMs: 0, context });
+        for (const ballot of ballotsFor(header, context)) forge(victim, ballot, { delayMs: 0, context });
       return [message];
     },
     onView(view, context) {

@@ -11,7 +11,7 @@ import type { ByzantineContext, Strategy, UnsignedProposal } from "./strategy.ts
 interface Plan {
   readonly epoch: UnsignedProposal["header"]["epoch"];
   readonly view: View;
-  /** The kind of vote that triggers the timeout; `countNeeded` says how many. */
+  /** The kind of vote that triggers the timeout, beside fast votes; `countNeeded` says how many. */
   readonly trigger: "vote" | "commit";
   readonly countNeeded: number;
   readonly recipients: readonly ValidatorIndex[];
@@ -35,7 +35,7 @@ export function createRevokedBlock(): Strategy {
       if (message.type !== "vote" || message.vote.validator !== from) return acts.concealed(message, context);
       const { kind, view } = message.vote.ballot;
       const plan = plans.get(view);
-      if (plan === undefined || plan.isDone || kind !== plan.trigger) return [message];
+      if (plan === undefined || plan.isDone || (kind !== plan.trigger && kind !== "fastVote")) return [message];
       plan.voters.add(from);
       if (plan.voters.size >= plan.countNeeded) revoke(plan, context);
       return [message];

@@ -36,9 +36,9 @@ export function createSkippedCertificate(): Strategy {
       const isTaken = message.type === "proposal" && taken.has(message.proposal.header.view);
       return isTaken ? [...unchanged(message), { message, delayMs: AGAIN_AFTER_MS }] : unchanged(message);
 
-      /** The commit vote for the last block before its own turn. */
+      /** What would make the last block before its own turn final. */
       function isKeptBack({ kind, view }: { readonly kind: string; readonly view: number }): boolean {
-        return kind === "commit" && (view + 1) % context.count === context.self && context.acts(view + 1);
+        return (kind === "commit" || kind === "fastVote") && (view + 1) % context.count === context.self && context.acts(view + 1);
       }
     },
     onReceive(message, _from, context) {

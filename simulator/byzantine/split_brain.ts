@@ -6,9 +6,10 @@ import { bodyRootOf, hashHeader } from "../../crypto/hashes.ts";
 import { type BlockHeader, PLAIN_BLOCK } from "../../types/blocks/block.ts";
 import { type BlockHash, Height, TimestampMs, type ValidatorIndex, View } from "../../types/ids.ts";
 import type { Certificate } from "../../types/votes/vote.ts";
+import { isCertifying } from "../trace/ballot_kinds.ts";
 import type { WireMessage } from "../trace/facts.ts";
 import { createActLedger } from "./act_ledger.ts";
-import { ballotFor, honestOf, unchanged } from "./ballots.ts";
+import { honestOf, unchanged, voteFor } from "./ballots.ts";
 import { createFifoMap, type FifoMap } from "./memory.ts";
 import { createMirror, type Mirror } from "./mirror.ts";
 import type { ByzantineContext, Outgoing, Strategy, UnsignedProposal } from "./strategy.ts";
@@ -113,7 +114,7 @@ function learn(message: WireMessage, from: ValidatorIndex, { memory, context }: 
 function learnCertificate(certificate: Certificate, half: Half | undefined, memory: Memory): void {
   const { kind, view, height, blockHash } = certificate.ballot;
   if (kind === "timeout") memory.timeouts.put(view, certificate);
-  if (kind !== "vote" || half === undefined) return;
+  if (!isCertifying(kind) || half === undefined) return;
   half.known.put(blockHash, true);
   half.certified.put(height, blockHash);
   if (half.tip === undefined || half.tip.ballot.view < view) half.tip = certificate;
@@ -184,7 +185,7 @@ function dedicate(block: UnsignedProposal, half: Half, { memory, mirror, context
   memory.meantFor.put(blockHash, half);
   half.known.put(blockHash, true);
   half.proposedView = Math.max(half.proposedView, block.header.view);
-  for (const member of half.members) mirror.assign(member, ballotFor("vote", block.header), context);
+  for (const member of half.members) mirror.assign(member, voteFor(block.header, context), context);
 }
 
 /** Hides from a half our blocks for the other half and, once the chains have diverged, certificates of blocks that it has never seen. */
@@ -219,7 +220,7 @@ function proposeToOtherHalf(message: WireMessage, from: ValidatorIndex, { memory
   dedicate(block, half, { memory, mirror, context });
   context.note(view, "proposes on the chain that its machine does not follow");
   const proposal = context.signProposal(block);
-  const vote = context.signVote(ballotFor("vote", block.header));
+  const vote = context.signVote(voteFor(block.header, context));
   for (const to of half.members) {
     context.send(to, { type: "proposal", proposal }, 0);
     context.send(to, { type: "vote", vote }, 0);

@@ -4,6 +4,7 @@
 
 import { Height, type ValidatorIndex } from "../../types/ids.ts";
 import type { Certificate } from "../../types/votes/vote.ts";
+import { isCertifying } from "../trace/ballot_kinds.ts";
 import type { WireMessage } from "../trace/facts.ts";
 import { othersOf, unchanged } from "./ballots.ts";
 import { createSample, type Sample } from "./memory.ts";
@@ -60,7 +61,7 @@ export function createStaleCertificates(): Strategy {
 
 function keep(samples: Samples, certificate: Certificate): void {
   samples.all.add(certificate);
-  if (certificate.ballot.kind === "vote") samples.quorums.add(certificate);
+  if (isCertifying(certificate.ballot.kind)) samples.quorums.add(certificate);
   if (certificate.ballot.kind === "timeout") samples.timeouts.add(certificate);
 }
 

@@ -38,6 +38,8 @@ export interface ByzantineContext {
   readonly count: number;
   readonly stream: Stream;
   readonly status: ReplicaStatus;
+  /** Whether fast finality is on, as far as a fast vote that it has signed or received shows. */
+  readonly isFast: boolean;
   /** All Byzantine validators, including this one. They may collude. */
   readonly byzantineValidators: readonly ValidatorIndex[];
   /** Whether the strategy acts in this view. It is decided once per view and remembered, so that a run can be replayed from a list of

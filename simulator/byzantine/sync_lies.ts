@@ -8,6 +8,7 @@ import type { PeerStatus, SyncResponse } from "../../types/sync/sync.ts";
 import type { WireMessage } from "../trace/facts.ts";
 import type { Stream } from "../trace/streams.ts";
 import { othersOf, unchanged } from "./ballots.ts";
+import { type ChainMemory, createChainMemory } from "./chain_memory.ts";
 import { inventBlsSignature, inventHash } from "./inventions.ts";
 import { createSample, type Sample } from "./memory.ts";
 import type { ByzantineContext, Strategy } from "./strategy.ts";
@@ -20,6 +21,7 @@ const HUGE = 2 ** 40;
 
 export function createSyncLies(): Strategy {
   const seen = createSample<SyncResponse>({ earlyMax: 8, lateMax: 24 });
+  const chain = createChainMemory();
   return {
     onSend(message, { to }, context) {
       const { view } = context.status;
@@ -30,11 +32,13 @@ export function createSyncLies(): Strategy {
       if (message.type !== "response") return unchanged(message);
       seen.add(message.response);
       if (!context.acts(view)) return unchanged(message);
-      const lie = lieAbout(message.response, seen, context);
+      const lesser = context.isFast && context.stream.chance(0.5) ? withLesserProof(message.response, chain) : undefined;
+      const lie = lesser ?? lieAbout(message.response, seen, context);
       context.note(view, lie === undefined ? `answers ${to} nothing` : `answers ${to} with a wrong ${lie.type}`);
       return lie === undefined ? [] : unchanged({ ...message, response: lie });
     },
     onReceive(message) {
+      chain.note(message);
       if (message.type === "response") seen.add(message.response);
       return [message];
     },
@@ -46,6 +50,13 @@ export function createSyncLies(): Strategy {
       context.note(view, `sends ${count} answers that nobody asked for`);
     },
   };
+}
+
+/** FF3: the first QC or KC of the proven block, as its FC. The codec takes no other kind, so a fast QC is valid and the others are not. */
+function withLesserProof(response: SyncResponse, chain: ChainMemory): SyncResponse | undefined {
+  if (response.type !== "headers" && response.type !== "snapshot") return undefined;
+  const lesser = response.certificate && chain.certificate("vote", response.certificate.ballot.view);
+  return lesser && { ...response, certificate: { ...lesser, ballot: { ...lesser.ballot, kind: "fastVote" } } };
 }
 
 function unasked(seen: Sample<SyncResponse>, context: ByzantineContext): WireMessage {

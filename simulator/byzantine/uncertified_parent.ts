@@ -4,8 +4,9 @@
 import { View } from "../../types/ids.ts";
 import { Signers } from "../../types/votes/validator_set.ts";
 import type { Certificate } from "../../types/votes/vote.ts";
+import { isCertifying } from "../trace/ballot_kinds.ts";
 import { createActLedger } from "./act_ledger.ts";
-import { ballotFor, honestOf, unchanged } from "./ballots.ts";
+import { honestOf, unchanged, voteFor } from "./ballots.ts";
 import { type ChainMemory, createChainMemory, overParent, support } from "./chain_memory.ts";
 import { everybody, inventBlsSignature } from "./inventions.ts";
 import type { ByzantineContext, Strategy, UnsignedProposal } from "./strategy.ts";
@@ -27,7 +28,7 @@ export function createUncertifiedParent(): Strategy {
       chain.note(message);
       if (message.type !== "vote" || message.vote.validator !== context.self) return unchanged(message);
       const { kind, view } = message.vote.ballot;
-      if (kind !== "vote" || (view + 1) % context.count !== context.self || !context.acts(view + 1)) return unchanged(message);
+      if (!isCertifying(kind) || (view + 1) % context.count !== context.self || !context.acts(view + 1)) return unchanged(message);
       context.note(view + 1, `keeps its vote of view ${view} from ${to}`);
       return [];
     },
@@ -46,7 +47,7 @@ function overUncertified(proposal: UnsignedProposal, chain: ChainMemory, context
     if (block === undefined || chain.certificate("vote", view) !== undefined) continue;
     const timeoutCertificates = chain.timeoutsBetween({ after: view, before: header.view });
     if (timeoutCertificates === undefined) return undefined;
-    const ballot = { ...ballotFor("vote", block), view: View.of(view) };
+    const ballot = { ...voteFor(block, context), view: View.of(view) };
     return { ...proposal, header: overParent(header, block), parentCertificate: forgedQuorum(ballot, context), timeoutCertificates };
   }
   return undefined;

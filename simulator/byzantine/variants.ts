@@ -8,7 +8,7 @@ import type { UnsignedProposal } from "./strategy.ts";
 
 /** The `nth` variant, from 1: another time, then also another body, empty or in another order. All differ from each other. */
 export function variantOf(proposal: UnsignedProposal, nth: number, stream: Stream): UnsignedProposal {
-  const later = { ...proposal, header: { ...proposal.header, timeMs: TimestampMs.plus(proposal.header.timeMs, nth) } };
+  const later = laterBy(proposal, nth);
   if (proposal.transactionHashes.length === 0) return later;
   switch (stream.below(3)) {
     case 0:
@@ -18,6 +18,10 @@ export function variantOf(proposal: UnsignedProposal, nth: number, stream: Strea
     default:
       return later;
   }
+}
+
+export function laterBy(proposal: UnsignedProposal, ms: number): UnsignedProposal {
+  return { ...proposal, header: { ...proposal.header, timeMs: TimestampMs.plus(proposal.header.timeMs, ms) } };
 }
 
 /** The same block with another list of transactions, of `bodyBytes` together. */

@@ -2,7 +2,7 @@
  *  without it (R3) or leave the view (R5, R6), and certificates are forwarded to validators that lack them (R3). */
 
 import type { ValidatorIndex } from "../../types/ids.ts";
-import type { MessageKind } from "../scenario/manifest.ts";
+import { isAmongKinds, type MessageKind } from "../scenario/manifest.ts";
 import { othersOf, properSubset, unchanged } from "./ballots.ts";
 import { createFifoMap } from "./memory.ts";
 import type { ByzantineContext, Strategy } from "./strategy.ts";
@@ -30,7 +30,7 @@ export function createVoteWithholding(): Strategy {
       const { view } = message.vote.ballot;
       if (!context.acts(view)) return unchanged(message);
       const plan = plans.ensure(view, () => planFor(context));
-      if (!plan.kinds.includes(kind) || !plan.deprived.includes(to)) return unchanged(message);
+      if (!isAmongKinds(plan.kinds, kind) || !plan.deprived.includes(to)) return unchanged(message);
       context.note(view, `withholds its ${kind} from ${to}`);
       return [];
     },

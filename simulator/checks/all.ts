@@ -2,6 +2,7 @@
  *  the workload (conservation, outcomes, responses). */
 
 import { GENESIS_TIME_MS } from "../cluster/world.ts";
+import { hasFastFinality } from "../scenario/finality.ts";
 import type { Scenario } from "../scenario/manifest.ts";
 import { createAgreementChecker, createConflictChecker } from "./agreement.ts";
 import { createAncestryChecker } from "./ancestry.ts";
@@ -20,6 +21,7 @@ import { createDeltaStepsChecker } from "./delta_steps.ts";
 import { createDoubleSignCheckChecker } from "./double_sign_check.ts";
 import { createEavesdropper } from "./eavesdropper.ts";
 import { createEvidenceKeptChecker } from "./evidence_kept.ts";
+import { createFastActivation, type FastActivation } from "./fast_activation.ts";
 import { createFastBlocksChecker } from "./fast_blocks.ts";
 import { createFeesChecker } from "./fees.ts";
 import { createFinalChain, type FinalChain } from "./final_chain.ts";
@@ -76,6 +78,7 @@ export function createCheckers({
           more: (inEpoch) => [createGrowthChecker(inEpoch, scenario)],
         });
   const isUndisturbed = scenario.faults.length === 0;
+  const canForge = scenario.protocol.sharedChecks !== undefined || hasFastFinality(scenario);
   const ofOneSet = (): readonly Checker[] => [
     ...(scenario.sealing === undefined ? [] : createSealingCheckers(cluster, { chain, isUndisturbed })),
     createGrowthChecker(cluster, scenario),
@@ -97,9 +100,7 @@ export function createCheckers({
     createFeesChecker(cluster, scenario),
     createOrderedAgainChecker(cluster),
     ...(scenario.markets?.flood === true && isUndisturbed && scenario.byzantine.length === 0 ? [createUrgentChecker()] : []),
-    ...((scenario.protocol.sharedChecks ?? scenario.finality) === undefined || scenario.application === "null"
-      ? []
-      : [createNoForgeryChecker(cluster)]),
+    ...(!canForge || scenario.application === "null" ? [] : [createNoForgeryChecker(cluster)]),
   ];
 }
 
@@ -114,15 +115,17 @@ export function createChangingSetCheckers(given: {
   const { cluster, scenario, genesisTimeMs, more } = given;
   const epochs: ConsensusCheckers[] = [];
   const chain = createFinalChain(cluster);
+  const activation = createFastActivation(cluster, scenario);
   // Shared between epochs, because a sealed lane omits what its ancestors ordered in any epoch.
   const sealed = { blocks: createSealedBlocks(), isUndisturbed: scenario.faults.length === 0 };
   const ofEpoch = (inEpoch: CheckedCluster): readonly Checker[] => {
-    const consensus = createConsensusCheckers({ cluster: inEpoch, scenario, genesisTimeMs });
+    const consensus = createConsensusCheckers({ cluster: inEpoch, scenario, genesisTimeMs, activation });
     epochs.push(consensus);
     const sealing = scenario.sealing === undefined ? [] : createSealingCheckers(consensus.cluster, { ...sealed, chain: consensus.chain });
     return [...consensus.checkers, ...sealing, ...more(consensus.cluster)];
   };
   const checkers = [
+    activation,
     createBoundariesChecker(cluster, scenario),
     createSetChangesChecker(cluster, scenario),
     createByEpochChecker(createSets(cluster, scenario), ofEpoch),
@@ -155,10 +158,13 @@ export function createConsensusCheckers({
   cluster: whole,
   scenario,
   genesisTimeMs,
+  activation = createFastActivation(whole, scenario),
 }: {
   readonly cluster: CheckedCluster;
   readonly scenario: Scenario;
   readonly genesisTimeMs: number;
+  /** That of the whole chain, for the checkers of one epoch. */
+  readonly activation?: FastActivation;
 }): ConsensusCheckers {
   const suspects = createSuspects(whole);
   const { cluster } = suspects;
@@ -171,6 +177,7 @@ export function createConsensusCheckers({
   const checkers = [
     // Comes first, so that the other checkers know which validators are suspects.
     createForeignSignaturesChecker(suspects, victimsOf(scenario)),
+    ...(isWholeChain ? [activation] : []),
     createDoubleSignCheckChecker({ ...whole, honest: loyalOf(scenario) }),
     createRecordedFirstChecker(cluster),
     createSignedOnceChecker(cluster),
@@ -180,7 +187,7 @@ export function createConsensusCheckers({
     createOneCertificateChecker(shown),
     createCertificateSignersChecker(cluster, shown),
     createJustificationChecker(cluster),
-    createFastBlocksChecker(cluster, { shown, chain, fastFromHeight: () => (scenario.finality === "fast" ? 0 : undefined) }),
+    createFastBlocksChecker(cluster, { shown, chain, fastFromHeight: activation.fastFromHeight }),
     createCommitExcludesTimeoutChecker(shown),
     createAncestryChecker(cluster, { shown, chain }),
     isWholeChain ? createAgreementChecker(cluster, claims) : createConflictChecker(claims),

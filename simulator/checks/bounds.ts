@@ -2,6 +2,7 @@
  *  final one. R10: blocks and inputs stay within their limits. R12: one piece of evidence per offender, until finality has passed the
  *  offence. */
 
+import { hasFastFinality } from "../scenario/finality.ts";
 import type { Scenario } from "../scenario/manifest.ts";
 import type { FactOf } from "../trace/facts.ts";
 import { outlastsPowerCut } from "../trace/lasting.ts";
@@ -51,12 +52,12 @@ const accuse = accuserOf("bounds", "safety");
 
 export function createBoundsChecker(
   cluster: Pick<CheckedCluster, "honest" | "weights" | "membership">,
-  { protocol: { poolTransactionsMax }, sealing, finality }: Pick<Scenario, "protocol" | "sealing" | "finality">,
+  { protocol: { poolTransactionsMax }, sealing, ...switched }: Pick<Scenario, "protocol" | "sealing" | "finality" | "modules">,
 ): Checker {
   const { honest, weights } = cluster;
   const { provesFinality } = createQuorum(weights, cluster.membership?.seats);
   // FF12: also a fast vote, and a keep for each block that somebody's fast vote names.
-  const ballotsMax = LIMITS.voteKinds + (finality === "fast" ? 1 + weights.length : 0);
+  const ballotsMax = LIMITS.voteKinds + (hasFastFinality(switched) ? 1 + weights.length : 0);
   const held = weights.map(
     (): Held => ({
       view: 0,

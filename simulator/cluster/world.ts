@@ -3,7 +3,7 @@
 import { createBlstSuite } from "../../crypto/bls_blst.ts";
 import { ed25519PublicKeyOf, signEd25519, verifyEd25519 } from "../../crypto/ed25519_noble.ts";
 import { chainIdOf, genesisBlockHash, sha256, validatorSetContext } from "../../crypto/hashes.ts";
-import { finalityOf } from "../../crypto/planned_finality.ts";
+import { finalityOf, withFinality } from "../../crypto/planned_finality.ts";
 import { nobleGroup } from "../../crypto/sealing/noble_group.ts";
 import { createEpochMachine, epochParametersOf } from "../../engine/replica/epochs/epoch_machine.ts";
 import type { EpochOptions } from "../../engine/replica/epochs/epochs.ts";
@@ -119,10 +119,11 @@ export function createWorld(scenario: Scenario, options: WorldOptions): World {
     weight,
   }));
   const active = nodes.slice(0, scenario.members?.seats ?? nodes.length);
-  const genesis = change(
+  const standard = change(
     { ...genesisOf(scenario, active), ...workloadGenesis({ scenario, ed25519, modules }) },
     nodes.map(({ ed25519PublicKey }) => ed25519PublicKey as string as AccountId),
   );
+  const genesis = withFinality(standard, scenario.finality);
   const chainId = chainIdOf(genesis);
   const validators = validatorSetContext({ epoch: Epoch.ZERO, validators: active });
   const domain: SigningDomain = { chainId, epoch: Epoch.ZERO, validatorSetHash: validators.hash };

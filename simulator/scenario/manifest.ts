@@ -18,7 +18,7 @@ export interface Scenario {
   readonly topology: Topology;
   readonly protocol: Protocol;
   readonly application: "ledger" | "null";
-  /** Fast finality (FF15). If omitted, every block needs commit votes. */
+  /** Fast finality from genesis on (FF15). A plan in `modules.upgrades` can switch it on later instead. */
   readonly finality?: "fast";
   /** The encrypted mempool, with a key that the validators generate. Optional. Requires the ledger and equal weights. */
   readonly sealing?: SealingPlan;

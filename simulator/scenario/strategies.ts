@@ -62,5 +62,21 @@ export const SEALED_STRATEGIES = [
 /** Strategies of proposers against builders: they do nothing where a scenario has none. */
 export const PROPOSER_STRATEGIES = ["bidCensoring", "bundleCopying", "swappedTail", "colludingLane", "unbidBundle"] as const;
 
-export const STRATEGIES = [...OPEN_STRATEGIES, ...CHAOS_STRATEGIES, ...SEALED_STRATEGIES, ...PROPOSER_STRATEGIES] as const;
+/** Strategies against fast finality: they do nothing while it is off. Seeds draw them with `--finality fast`. */
+export const FAST_STRATEGIES = [
+  "fastVoteAndTimeout",
+  "keepEverything",
+  "phantomBlocks",
+  "mixedVotes",
+  "privateCertificate",
+  "keptFork",
+] as const;
+
+export const STRATEGIES = [
+  ...OPEN_STRATEGIES,
+  ...CHAOS_STRATEGIES,
+  ...SEALED_STRATEGIES,
+  ...PROPOSER_STRATEGIES,
+  ...FAST_STRATEGIES,
+] as const;
 export type StrategyName = (typeof STRATEGIES)[number];

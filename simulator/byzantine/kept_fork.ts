@@ -1,0 +1,57 @@
+/** Colluding validators fork the chain without signing a pair of ballots that is evidence. Once, their leader proposes A to one half of the
+ *  honest validators and B to the other. The first half gets their fast votes for A and nothing more. The second gets their keeps of B, and
+ *  from then on a copy of each of its own ballots. From W/3 on that makes FC(A) and KC(B), which the checkers must attribute (FF6). */
+
+import type { BlockHash, ValidatorIndex } from "../../types/ids.ts";
+import type { Ballot } from "../../types/votes/vote.ts";
+import { honestOf, unchanged, voteFor, withKind } from "./ballots.ts";
+import type { ByzantineContext, Strategy } from "./strategy.ts";
+import { hashOf, laterBy } from "./variants.ts";
+
+interface Fork {
+  readonly view: number;
+  readonly finalHash: BlockHash;
+}
+
+const FORK = "keptFork";
+
+const forkOf = ({ shared }: ByzantineContext): Fork | undefined => shared.get(FORK) as Fork | undefined;
+
+export function createKeptFork(): Strategy {
+  return {
+    beforeVote: (ballot, context) => (ballot.view >= (forkOf(context)?.view ?? Number.POSITIVE_INFINITY) ? [] : [ballot]),
+    beforeProposal(proposal, context) {
+      const { header } = proposal;
+      if (forkOf(context) !== undefined) return [];
+      if (voteFor(header, context).kind !== "fastVote" || !context.acts(header.view)) return [proposal];
+      context.shared.set(FORK, { view: header.view, finalHash: hashOf(proposal) } satisfies Fork);
+      context.note(header.view, "proposes one block to finalize and one to keep");
+      return [proposal, laterBy(proposal, 1)];
+    },
+    onSend(message, { to, view }, context) {
+      const fork = forkOf(context);
+      if (fork === undefined || (view > 0 && view < fork.view)) return unchanged(message);
+      const isMeant = message.type === "proposal" && (hashOf(message.proposal) === fork.finalHash) === isInFirstHalf(to, context);
+      return isMeant || message.type === "transactions" ? unchanged(message) : [];
+    },
+    onReceive(message, from, context) {
+      const fork = forkOf(context);
+      if (fork === undefined) return [message];
+      const reply =
+        message.type === "vote" && honestOf(context).includes(from) ? replyTo(message.vote.ballot, from, fork, context) : undefined;
+      if (reply !== undefined) context.send(from, { type: "vote", vote: context.signVote(reply) }, 0);
+      return [];
+    },
+  };
+}
+
+function replyTo(ballot: Ballot, from: ValidatorIndex, fork: Fork, context: ByzantineContext): Ballot | undefined {
+  if (ballot.view > fork.view) return isInFirstHalf(from, context) ? undefined : ballot;
+  if (ballot.view < fork.view || ballot.kind !== "fastVote") return undefined;
+  return ballot.blockHash === fork.finalHash ? ballot : withKind(ballot, "keep");
+}
+
+function isInFirstHalf(validator: ValidatorIndex, context: ByzantineContext): boolean {
+  const honest = honestOf(context);
+  return honest.indexOf(validator) < honest.length / 2;
+}

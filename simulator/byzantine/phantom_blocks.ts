@@ -1,0 +1,106 @@
+/** Signs its fast vote and a keep for a block that it never proposes, and serves that block to whoever asks (FF7). The block has one defect.
+ *  As leader it sends the true block to half of the validators, so that the view gets neither a QC nor a TC. FF6: nobody keeps an invalid
+ *  block, and none delays the keep of a valid one. */
+
+import { hashHeader, hashTransaction } from "../../crypto/hashes.ts";
+import type { Block } from "../../types/blocks/block.ts";
+import { type BlockHash, type StateRoot, TimestampMs } from "../../types/ids.ts";
+import type { SyncResponse } from "../../types/sync/sync.ts";
+import type { SyncRequest } from "../../types/sync/sync_request.ts";
+import type { Ballot } from "../../types/votes/vote.ts";
+import { isVote } from "../trace/ballot_kinds.ts";
+import { createActLedger } from "./act_ledger.ts";
+import { ballotFor, honestOf, unchanged, withKind } from "./ballots.ts";
+import { type ChainMemory, createChainMemory, overParent } from "./chain_memory.ts";
+import { forgeryOf, isForgeable } from "./forged_batches.ts";
+import { inventBlsSignature, inventCertificate, inventHash } from "./inventions.ts";
+import { createFifoMap, type FifoMap } from "./memory.ts";
+import type { ByzantineContext, Strategy } from "./strategy.ts";
+import { withBody } from "./variants.ts";
+
+/** Returns undefined for a block that is never served. */
+type Defect = (block: Block, context: ByzantineContext, chain: ChainMemory) => Block | undefined;
+
+const DEFECTS: readonly (readonly [string, Defect])[] = [
+  ["does not exist", () => undefined],
+  [
+    "has a wrong state root",
+    (block, { stream }) => ({ ...block, header: { ...block.header, executedRoot: inventHash<StateRoot>(stream) } }),
+  ],
+  ["has a forged transaction", withForgery],
+  ["has no justification", (block) => ({ ...block, parentCertificate: undefined, timeoutCertificates: [] })],
+  ["has a forged KC of its parent", withForgedParent],
+];
+const BLOCKS_MAX = 64;
+
+export function createPhantomBlocks(): Strategy {
+  const acts = createActLedger();
+  const chain = createChainMemory();
+  const stored = createFifoMap<BlockHash, Block>(BLOCKS_MAX);
+  const served = createFifoMap<BlockHash, Block>(BLOCKS_MAX);
+  /** The fast vote that replaces the replica's vote for a block. */
+  const votes = createFifoMap<BlockHash, Ballot>(BLOCKS_MAX);
+  let latest: Block | undefined;
+
+  function inventVote({ header, ...rest }: Block, context: ByzantineContext): Ballot {
+    const [name, spoil] = context.stream.pick(DEFECTS);
+    const own = { ...rest, header: { ...header, proposer: context.self, timeMs: TimestampMs.plus(header.timeMs, 1) } };
+    const spoilt = spoil(own, context, chain);
+    context.note(header.view, `signs a fast vote for a block that ${name}`);
+    if (spoilt === undefined) return ballotFor("fastVote", own.header);
+    const hashes = spoilt.transactions.map(hashTransaction);
+    const signed = context.signProposal(withBody({ ...spoilt, transactionHashes: hashes }, { hashes, bodyBytes: header.bodyBytes }));
+    latest = { ...spoilt, header: signed.header, signature: signed.signature };
+    served.put(hashHeader(signed.header), latest);
+    return ballotFor("fastVote", signed.header);
+  }
+
+  return {
+    onPersist(durable) {
+      for (const { blockHash, block } of durable.blocks) stored.put(blockHash, block);
+      return durable;
+    },
+    beforeVote(ballot, context) {
+      acts.noteMachine(ballot);
+      const block = stored.get(ballot.blockHash);
+      if (block === undefined || !isVote(ballot.kind) || !context.isFast || !context.acts(ballot.view)) return [ballot];
+      const vote = votes.ensure(ballot.blockHash, () => inventVote(block, context));
+      acts.noteOwn(vote);
+      acts.noteOwn(withKind(vote, "keep"));
+      return [vote, withKind(vote, "keep")];
+    },
+    onSend(message, { to, view }, context) {
+      if (message.type !== "proposal" || !context.isFast || !context.acts(view)) return unchanged(message);
+      return honestOf(context).indexOf(to) % 2 === 1 ? [] : unchanged(message);
+    },
+    onReceive(message, from, context) {
+      chain.note(message);
+      if (message.type !== "request") return acts.concealed(message, context);
+      const response = responseTo(message.request, served, latest);
+      if (response === undefined) return [message];
+      context.send(from, { type: "response", requestId: message.requestId, response }, 0);
+      return [];
+    },
+  };
+}
+
+/** Undefined if the replica shall respond. */
+function responseTo(request: SyncRequest, served: FifoMap<BlockHash, Block>, latest: Block | undefined): SyncResponse | undefined {
+  if (request.type === "block" && served.has(request.hash)) return { type: "block", block: served.get(request.hash) };
+  if (request.type !== "transactions" || latest === undefined) return undefined;
+  const transactions = latest.transactions.filter((bytes) => request.hashes.includes(hashTransaction(bytes)));
+  return transactions.length === request.hashes.length ? { type: "transactions", transactions } : undefined;
+}
+
+function withForgery(block: Block): Block | undefined {
+  const last = block.transactions.at(-1);
+  return last !== undefined && isForgeable(last) ? { ...block, transactions: block.transactions.with(-1, forgeryOf(last)) } : undefined;
+}
+
+/** Builds on the block of the view before, whether that was certified or not. */
+function withForgedParent(block: Block, { count, stream }: ByzantineContext, chain: ChainMemory): Block | undefined {
+  const parent = chain.headerOf(block.header.view - 1);
+  if (parent === undefined) return undefined;
+  const parentCertificate = inventCertificate(ballotFor("keep", parent), { count, signature: inventBlsSignature(stream) });
+  return { ...block, header: overParent(block.header, parent), parentCertificate, timeoutCertificates: [] };
+}
