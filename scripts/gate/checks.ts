@@ -76,12 +76,24 @@ type MakeCheck = (name: string, group: CheckGroup, script: string, ...args: read
 function simulations(tool: MakeCheck): Check[] {
   const quick = [
     tool("simulate seeds 1 to 20", "simulate", "scripts/simulate.ts", "--seeds", "1..20"),
+    tool("simulate seeds 1 to 10 with fast finality", "simulate", "scripts/simulate.ts", "--finality", "fast", "--seeds", "1..10"),
     tool("chaos, a partition of real processes", "simulate", "scripts/chaos.ts", "--scenario", "halves"),
   ];
   const scenarios = LONG_SCENARIOS.flatMap((name) => ["--scenario", name]);
   const others = [
     tool("simulate seeds 21 to 100", "simulate", "scripts/simulate.ts", "--seeds", "21..100"),
     tool("simulate 10 seeds whose validator sets change", "simulate", "scripts/simulate.ts", "--epochs", "--seeds", "10"),
+    tool("simulate seeds 11 to 35 with fast finality", "simulate", "scripts/simulate.ts", "--finality", "fast", "--seeds", "11..35"),
+    tool(
+      "simulate 5 seeds with fast finality whose sets change",
+      "simulate",
+      "scripts/simulate.ts",
+      "--finality",
+      "fast",
+      "--epochs",
+      "--seeds",
+      "5",
+    ),
     tool("simulate 4 seeds with real signatures and sealing", "simulate", "scripts/simulate.ts", "--seeds", "5..8", "--bls"),
     tool("twins, exhaustive and small", "simulate", "scripts/twins.ts", "--rounds", "2", "--phases", "1", "--exhaustive"),
     tool("chaos, three more scenarios on real processes", "simulate", "scripts/chaos.ts", ...scenarios),

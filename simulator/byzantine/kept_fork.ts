@@ -5,6 +5,7 @@
 import type { BlockHash, ValidatorIndex } from "../../types/ids.ts";
 import type { Ballot } from "../../types/votes/vote.ts";
 import { honestOf, unchanged, voteFor, withKind } from "./ballots.ts";
+import { sharedMapOf } from "./memory.ts";
 import type { ByzantineContext, Strategy } from "./strategy.ts";
 import { hashOf, laterBy } from "./variants.ts";
 
@@ -15,7 +16,7 @@ interface Fork {
 
 const FORK = "keptFork";
 
-const forkOf = ({ shared }: ByzantineContext): Fork | undefined => shared.get(FORK) as Fork | undefined;
+const forkOf = ({ shared }: ByzantineContext): Fork | undefined => sharedMapOf<Fork>(shared, FORK, 1).get(FORK);
 
 export function createKeptFork(): Strategy {
   return {
@@ -24,7 +25,7 @@ export function createKeptFork(): Strategy {
       const { header } = proposal;
       if (forkOf(context) !== undefined) return [];
       if (voteFor(header, context).kind !== "fastVote" || !context.acts(header.view)) return [proposal];
-      context.shared.set(FORK, { view: header.view, finalHash: hashOf(proposal) } satisfies Fork);
+      sharedMapOf<Fork>(context.shared, FORK, 1).put(FORK, { view: header.view, finalHash: hashOf(proposal) });
       context.note(header.view, "proposes one block to finalize and one to keep");
       return [proposal, laterBy(proposal, 1)];
     },

@@ -71,3 +71,9 @@ export function createSample<Item>({ earlyMax, lateMax }: { readonly earlyMax: n
     pickLate: (stream) => pickOf(late.length === 0 ? early : late, stream),
   };
 }
+
+/** The map of this name in the memory that colluding validators share. */
+export function sharedMapOf<Value extends {}>(shared: Map<string, unknown>, name: string, countMax: number): FifoMap<string, Value> {
+  if (!shared.has(name)) shared.set(name, createFifoMap<string, Value>(countMax));
+  return shared.get(name) as FifoMap<string, Value>;
+}

@@ -9,7 +9,7 @@ import { isGivingUp, isVote } from "../trace/ballot_kinds.ts";
 import type { WireMessage } from "../trace/facts.ts";
 import type { ActLedger } from "./act_ledger.ts";
 import { ballotName, isConspiracy, isSameBallot, unchanged, withKind } from "./ballots.ts";
-import { createFifoMap, type FifoMap } from "./memory.ts";
+import { createFifoMap, type FifoMap, sharedMapOf } from "./memory.ts";
 import type { ByzantineContext, Outgoing } from "./strategy.ts";
 
 export interface Route {
@@ -117,11 +117,7 @@ function branchOf(context: ByzantineContext, view: number, validator: ValidatorI
 }
 
 function branchesOf(context: ByzantineContext): FifoMap<string, Ballot> {
-  const known = context.shared.get("branches");
-  if (known !== undefined) return known as FifoMap<string, Ballot>;
-  const made = createFifoMap<string, Ballot>(BRANCHES_MAX);
-  context.shared.set("branches", made);
-  return made;
+  return sharedMapOf(context.shared, "branches", BRANCHES_MAX);
 }
 
 function describe({ kind, view, blockHash }: Ballot): string {

@@ -40,6 +40,8 @@ export function createPhantomBlocks(): Strategy {
   const served = createFifoMap<BlockHash, Block>(BLOCKS_MAX);
   /** The fast vote that replaces the replica's vote for a block. */
   const votes = createFifoMap<BlockHash, Ballot>(BLOCKS_MAX);
+  /** What replaces the replica's response, by requester and request. */
+  const lies = createFifoMap<string, { readonly response: SyncResponse | undefined }>(BLOCKS_MAX);
   let latest: Block | undefined;
 
   function inventVote({ header, ...rest }: Block, context: ByzantineContext): Ballot {
@@ -70,6 +72,8 @@ export function createPhantomBlocks(): Strategy {
       return [vote, withKind(vote, "keep")];
     },
     onSend(message, { to, view }, context) {
+      if (message.type === "response")
+        return unchanged({ ...message, response: lies.get(`${to} ${message.requestId}`)?.response ?? message.response });
       if (message.type !== "proposal" || !context.isFast || !context.acts(view)) return unchanged(message);
       return honestOf(context).indexOf(to) % 2 === 1 ? [] : unchanged(message);
     },
@@ -77,9 +81,8 @@ export function createPhantomBlocks(): Strategy {
       chain.note(message);
       if (message.type !== "request") return acts.concealed(message, context);
       const response = responseTo(message.request, served, latest);
-      if (response === undefined) return [message];
-      context.send(from, { type: "response", requestId: message.requestId, response }, 0);
-      return [];
+      lies.put(`${from} ${message.requestId}`, { response });
+      return [message];
     },
   };
 }

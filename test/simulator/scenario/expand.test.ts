@@ -9,6 +9,7 @@ import { SAVE_CONTENTS } from "../../../simulator/scenario/fault_schema.ts";
 import {
   BUILDER_STRATEGIES,
   CHAOS_STRATEGIES,
+  FAST_STRATEGIES,
   MESSAGE_KINDS,
   type Scenario,
   STRATEGIES,
@@ -25,6 +26,8 @@ const drawn: readonly Scenario[] = Array.from({ length: SEEDS }, (_, seed) => ex
 
 const FAULT_TYPES =
   "partition cut link bandwidth stall reset message crash pause upgrade lateStart wipe diskFull slowDisk bitFlip truncate rollback clockSkew clockDrift";
+
+const WITH_FAST_FINALITY: ReadonlySet<string> = new Set([...FAST_STRATEGIES, "fastVote", "keep"]);
 
 t.test("expandSeed: any seed, the schema accepts the scenario unchanged", async (t) => {
   const property = fc.property(seeds, (seed) => {
@@ -104,7 +107,11 @@ t.test("expandSeed: 3,000 seeds, everything that a scenario can hold was drawn",
   const missing: string[] = [];
   const expected: readonly (readonly [string, readonly string[], (scenario: Scenario) => readonly (string | number)[]])[] = [
     ["fault", FAULT_TYPES.split(" "), ({ faults }) => faults.map(({ action }) => action.type)],
-    ["strategy", STRATEGIES.filter((name) => !IN_DRILLS_ALONE.has(name)), ({ byzantine }) => byzantine.map(({ strategy }) => strategy)],
+    [
+      "strategy",
+      STRATEGIES.filter((name) => !IN_DRILLS_ALONE.has(name) && !WITH_FAST_FINALITY.has(name)),
+      ({ byzantine }) => byzantine.map(({ strategy }) => strategy),
+    ],
     ["trigger", ["time", "height", "view", "leader", "save"], ({ faults }) => faults.map(({ when }) => when.on)],
     [
       "content",
@@ -114,7 +121,9 @@ t.test("expandSeed: 3,000 seeds, everything that a scenario can hold was drawn",
     ["edge", ["before", "after"], ({ faults }) => faults.map(({ when }) => (when.on === "save" ? when.edge : ""))],
     [
       "kind",
-      MESSAGE_KINDS.filter((kind) => !ON_START_ALONE.has(kind) && kind !== BETWEEN_EPOCHS && kind !== WITH_SHARED_CHECKS),
+      MESSAGE_KINDS.filter(
+        (kind) => !ON_START_ALONE.has(kind) && !WITH_FAST_FINALITY.has(kind) && kind !== BETWEEN_EPOCHS && kind !== WITH_SHARED_CHECKS,
+      ),
       ({ faults }) => faults.flatMap(({ action }) => (action.type === "link" ? action.kinds : [])),
     ],
     ["builders", BUILDER_STRATEGIES, ({ builders }) => (builders ?? []).map(({ strategy }) => strategy)],

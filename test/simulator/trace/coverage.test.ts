@@ -45,6 +45,7 @@ import {
   VOTED,
   voteDelivered,
 } from "./coverage_facts.ts";
+import { FAST_CASES } from "./coverage_fast_cases.ts";
 
 interface Case {
   /** Passes the point exactly once. */
@@ -230,6 +231,7 @@ const CASES: { readonly [Point in CoveragePoint]: Case } = {
     misses: [savedDurable({ shares: [STORED] }), stopped("crash"), started(2, { finalHeight: 5 })],
   },
   ...BUILDER_CASES,
+  ...FAST_CASES,
 };
 
 function countsOf(facts: readonly Fact[]): ReadonlyMap<CoveragePoint, number> {
@@ -270,6 +272,7 @@ t.test("mergeCoverage and describeUnreached: two runs, sums; what neither reache
   const text = describeUnreached(both);
   t.match(text, /never reached: snapshotTaken \(a snapshot was stored\)\n/);
   t.notMatch(text, /messageLost/);
-  t.equal(text.split("\n").length - 1, COVERAGE_POINTS.length - 2);
+  t.equal(text.split("\n").length - 1, COVERAGE_POINTS.length - Object.keys(FAST_CASES).length - 2);
+  t.match(describeUnreached(countsOf([signed("fastVote", 4)])), /never reached: finalByFc/);
   t.equal(describeUnreached(new Map(COVERAGE_POINTS.map(({ point }) => [point, 1]))), "");
 });

@@ -59,7 +59,7 @@ export const finalSealed = (fields: Partial<BlockHeader>): Fact => ({
   ],
 });
 
-export const entered = (view: number, by: "start" | "QC" | "TC" | "CC", { validator = 0, leader = view % 4 } = {}): Fact => ({
+export const entered = (view: number, by: FactOf<"enteredView">["by"], { validator = 0, leader = view % 4 } = {}): Fact => ({
   type: "enteredView",
   atUs,
   validator,
