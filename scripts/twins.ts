@@ -9,11 +9,9 @@ import { decodeText } from "../node/config/text_file.ts";
 import { formatOf, mistakesText, readValue } from "../simulator/scenario/read.ts";
 import { createTwinsFixture } from "../simulator/twins/fixture.ts";
 import { parseTwinsOptions, TWINS_USAGE, type TwinsOptions } from "../simulator/twins/options.ts";
-import { createPickedSpace } from "../simulator/twins/picked_rounds.ts";
 import { exitCodeOf, summaryOf, type TwinsReport, textOf } from "../simulator/twins/report.ts";
 import { parseTwinsScenario, type TwinsScenario } from "../simulator/twins/scenario.ts";
-import { createScenarioSpace } from "../simulator/twins/space.ts";
-import { replay, sweep } from "../simulator/twins/sweep.ts";
+import { replay, spaceOf, sweep } from "../simulator/twins/sweep.ts";
 
 const LIVE_INTERVAL_MS = 500;
 
@@ -39,11 +37,11 @@ type Run = Omit<TwinsReport, "seconds">;
 function runSpace(options: Extract<TwinsOptions, { type: "space" }>, output: Output, nowMs: () => number): Run {
   const { shape, plan } = options;
   const { validators, twins, rounds, phases, boundary, isPicked } = shape;
-  const space = isPicked === true && boundary !== undefined ? createPickedSpace({ rounds, boundary }) : createScenarioSpace(shape);
+  const space = spaceOf(shape);
   if (plan.type === "index" && plan.index >= space.total) {
     throw new CommandFailure("usage", `--index must be below ${space.total}, the number of scenarios of this shape; not ${plan.index}`);
   }
-  const end = boundary === undefined ? "" : `, boundary ${boundary}${isPicked === true ? ", picked rounds" : ""}`;
+  const end = `${boundary === undefined ? "" : `, boundary ${boundary}`}${isPicked === true ? ", picked rounds" : ""}`;
   output.say(`validators ${validators}, twins ${twins}, rounds ${rounds}, phases ${phases}${end}: ${space.total} scenarios`);
   if (plan.type === "sample") output.say(`seed ${plan.seed} draws ${plan.scenarios} of them without repetition`);
   if (3 * twins >= validators) output.say("a third or more of the weight is twinned: agreement is expected to break");

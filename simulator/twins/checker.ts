@@ -8,6 +8,7 @@ import { hashHeader } from "../../crypto/hashes.ts";
 import { type BlockHash, ZERO_HASH } from "../../types/ids.ts";
 import type { Ballot, Certificate } from "../../types/votes/vote.ts";
 import type { Violation } from "../checks/checker.ts";
+import { createFastChecker, type FastEvent } from "./fast_checker.ts";
 import { activeValidatorsOf, instanceCountOf, instanceName, type TwinsScenario, validatorOf } from "./scenario.ts";
 
 /** `detail` is for people; instances are named as in scenario files. */
@@ -23,6 +24,7 @@ export interface TwinsChecker {
   readonly violations: readonly TwinsViolation[];
   /** Pieces of evidence that honest instances found. */
   readonly evidenceCount: number;
+  readonly fastEvents: readonly FastEvent[];
   /** The height of the closing block, once an honest instance has finalized it. */
   readonly closingHeight: number | undefined;
   readonly isEndedByTail: boolean;
@@ -48,6 +50,7 @@ export function createTwinsChecker(scenario: TwinsScenario): TwinsChecker {
   let evidenceCount = 0;
   let closingHeight: number | undefined;
   let isEndedByTail = false;
+  const fast = scenario.finality === "fast" ? createFastChecker(scenario, unsafe) : undefined;
   const nameOf = (instance: number): string => instanceName(scenario, instance);
 
   function report(violation: TwinsViolation): void {
@@ -93,17 +96,23 @@ export function createTwinsChecker(scenario: TwinsScenario): TwinsChecker {
   function certificate({ ballot }: Certificate): void {
     const { kind, view, epoch, blockHash } = ballot;
     if (closings.has(blockHash)) closings.set(blockHash, true);
+    // FF12: a view may have a KC of each of its blocks.
+    if (kind === "keep") return;
     const first = certified.get(slotOf(ballot));
     if (first === undefined) certified.set(slotOf(ballot), blockHash);
     else if (first !== blockHash)
       unsafe("oneCertificate", `view ${view} has two ${CERTIFICATES[kind]}s: of ${short(first)} and of ${short(blockHash)}`);
     const opposite = kind === "commit" ? "timeout" : "commit";
-    if (kind !== "vote" && certified.has(slotOf({ kind: opposite, view, epoch })))
+    if ((kind === "commit" || kind === "timeout") && certified.has(slotOf({ kind: opposite, view, epoch })))
       unsafe("commitExcludesTimeout", `view ${view} has both a commit certificate and a timeout certificate`);
   }
 
   function signature(instance: number, ballot: Ballot): void {
     const { kind, view, epoch, blockHash } = ballot;
+    if (kind === "fastVote" || kind === "keep") {
+      if (fast === undefined) unsafe("signedOnce", `instance ${nameOf(instance)} signed a ${kind} ballot although fast finality is off`);
+      return;
+    }
     const known = (other: Ballot["kind"]): BlockHash | undefined => signed.get(slotOf({ kind: other, view, epoch }) * instances + instance);
     const own = known(kind);
     if (own !== undefined && own !== blockHash)
@@ -132,6 +141,7 @@ export function createTwinsChecker(scenario: TwinsScenario): TwinsChecker {
 
   return {
     effect(instance, effect, epoch = 0) {
+      fast?.effect(instance, effect);
       const holderOf = (validatorIndex: number): number => activeValidatorsOf(scenario.validators, epoch)[validatorIndex] ?? validatorIndex;
       if (effect.type === "castProposal" && effect.header.end?.closingHash === ZERO_HASH)
         closings.set(effect.blockHash, closings.get(effect.blockHash) ?? false);
@@ -155,6 +165,9 @@ export function createTwinsChecker(scenario: TwinsScenario): TwinsChecker {
     get evidenceCount() {
       return evidenceCount;
     },
+    get fastEvents() {
+      return [...(fast?.reached ?? [])];
+    },
     get closingHeight() {
       return closingHeight;
     },
@@ -172,11 +185,17 @@ export function createTwinsChecker(scenario: TwinsScenario): TwinsChecker {
 export const finalBlocksOf = (headers: readonly FinalBlock["header"][]): FinalBlock[] =>
   headers.map((header) => ({ blockHash: hashHeader(header), header }));
 
-const CERTIFICATES = { vote: "quorum certificate", commit: "commit certificate", timeout: "timeout certificate" } as const;
-const KIND_NUMBERS = { vote: 0, commit: 1, timeout: 2, proposal: 3 } as const;
+const CERTIFICATES = {
+  vote: "quorum certificate",
+  fastVote: "quorum certificate",
+  commit: "commit certificate",
+  timeout: "timeout certificate",
+} as const;
+/** A view has one QC, of either kind of vote. */
+const KIND_NUMBERS = { vote: 0, fastVote: 0, commit: 1, timeout: 2, proposal: 3, keep: 4 } as const;
 
 /** One number for each kind and view of the two epochs. */
 const slotOf = ({ kind, view, epoch }: Pick<Ballot, "view" | "epoch"> & { readonly kind: keyof typeof KIND_NUMBERS }): number =>
-  (view * 2 + epoch) * 4 + KIND_NUMBERS[kind];
+  (view * 2 + epoch) * 5 + KIND_NUMBERS[kind];
 
 const short = (hash: BlockHash): string => hash.slice(0, 8);

@@ -13,9 +13,10 @@ import { assert } from "../../types/assert.ts";
 import { isClosing, type Proposal } from "../../types/blocks/block.ts";
 import { type BlockHash, MonotonicMs, TimestampMs } from "../../types/ids.ts";
 import { RANGE_CERTIFICATES_MAX } from "../../types/limits.ts";
+import { Signers } from "../../types/votes/validator_set.ts";
 import type { Ballot, Certificate } from "../../types/votes/vote.ts";
 import { createTwinsChecker, finalBlocksOf, type TwinsChecker } from "./checker.ts";
-import { GENESIS_TIME, SLOT_MS, type TwinsFixture } from "./fixture.ts";
+import { GENESIS_TIME, SLOT_MS, TRANSACTION_HASHES, type TwinsFixture } from "./fixture.ts";
 import { type Build, connect, createInstances, enterNextEpoch, headerOf, type Instance, type Synced } from "./instance.ts";
 import type { TwinsScenario } from "./scenario.ts";
 
@@ -24,7 +25,7 @@ type Groups = readonly (readonly number[])[];
 export interface Slot {
   /** For proposals, votes, QCs, requests and answers. */
   readonly groups: Groups;
-  /** For commit votes, timeouts and their certificates. */
+  /** For commit votes, timeouts, keeps and their certificates. */
   readonly commitGroups: Groups;
   /** Instances that receive no votes and no QCs. */
   readonly deaf: readonly number[];
@@ -137,6 +138,8 @@ export function createTwinsCluster(fixture: TwinsFixture, scenario: TwinsScenari
         return post(by, { type: "bodyChecked", blockHash: effect.blockHash, isValid: true });
       case "fetchBlock":
         return fetchBlock(by, effect.blockHash);
+      case "fetchVotedBlock":
+        return fetchVotedBlock(by, effect);
       case "fetchTimeoutCertificates":
         return fetchTimeouts(by, effect);
       case "behind":
@@ -163,13 +166,14 @@ export function createTwinsCluster(fixture: TwinsFixture, scenario: TwinsScenari
   const senderOf = ({ validator, epoch }: Instance) => fixture.senderOf(validator, epoch);
 
   function receiversOf(by: Instance, { kind }: Ballot): readonly Instance[] {
-    if (kind !== "vote") return by.commitPeers;
+    if (kind !== "vote" && kind !== "fastVote") return by.commitPeers;
     return deaf.length === 0 ? by.peers : by.peers.filter(({ number }) => !deaf.includes(number));
   }
 
   function forward(by: Instance, certificate: Certificate): void {
     const { kind, view, blockHash } = certificate.ballot;
-    const key = `${kind}${view}`;
+    // FF3: more fast votes can make an FC of a known QC.
+    const key = `${kind}${view} ${kind === "fastVote" ? Signers.indices(certificate.signers).length : ""}`;
     by.known.set(key, blockHash);
     let input: ConsensusInput | undefined;
     for (const peer of receiversOf(by, certificate.ballot)) {
@@ -183,7 +187,14 @@ export function createTwinsCluster(fixture: TwinsFixture, scenario: TwinsScenari
   }
 
   function answerBuild(by: Instance, build: Build): void {
-    post(by, { type: "built", view: build.view, header: headerOf(stage, by, build), transactionHashes: [], lists: [] });
+    const header = headerOf(stage, by, build);
+    post(by, {
+      type: "built",
+      view: build.view,
+      header,
+      transactionHashes: header.transactionCount === 0 ? [] : TRANSACTION_HASHES,
+      lists: [],
+    });
   }
 
   function fetchBlock(by: Instance, blockHash: BlockHash): void {
@@ -191,6 +202,14 @@ export function createTwinsCluster(fixture: TwinsFixture, scenario: TwinsScenari
       const proposal = peer.blocks.get(blockHash);
       if (proposal === undefined) continue;
       return post(by, { type: "fetchedBlock", from: fixture.senderOf(peer.validator, by.epoch), proposal });
+    }
+  }
+
+  /** FF7: only the voter is asked; of a twinned one, any copy within reach. */
+  function fetchVotedBlock(by: Instance, { blockHash, from }: Extract<ConsensusEffect, { type: "fetchVotedBlock" }>): void {
+    for (const peer of by.peers) {
+      const proposal = peer.blocks.get(blockHash);
+      if (proposal !== undefined && senderOf(peer) === from) return post(by, { type: "votedBlock", from, proposal });
     }
   }
 

@@ -12,6 +12,7 @@ import {
   Height,
   type StateRoot,
   TimestampMs,
+  type TransactionHash,
   ValidatorIndex,
   type ValidatorSetHash,
   View,
@@ -36,7 +37,10 @@ const CONFIG: ConsensusConfig = {
 };
 export const GENESIS_TIME = TimestampMs.of(1_700_000_000_000);
 const CHAIN_ID = toHex<ChainId>(sha256(asciiBytes("twins")));
-const EMPTY_BODY = bodyRootOf([]);
+/** The body of every block that has one. */
+export const TRANSACTION_HASHES = [toHex<TransactionHash>(sha256(asciiBytes("transaction")))];
+const EMPTY_BODY = { bodyRoot: bodyRootOf([]), transactionCount: 0, bodyBytes: 0 };
+const FILLED_BODY = { bodyRoot: bodyRootOf(TRANSACTION_HASHES), transactionCount: 1, bodyBytes: 1 };
 
 export interface TwinsFixture {
   readonly validators: number;
@@ -50,7 +54,7 @@ export interface TwinsFixture {
   sign(header: BlockHeader, blockHash: BlockHash): Uint8Array;
   /** Starts a new scenario, which invalidates all earlier signatures. */
   forget(): void;
-  /** An empty block by an instance: the claimed state root differs by instance, so the blocks of two copies differ too. */
+  /** A block by an instance: the claimed state root differs by instance, so the blocks of two copies differ too. */
   header(build: BlockParts): BlockHeader;
 }
 
@@ -59,6 +63,7 @@ export interface BlockParts
   /** The validator's number, not its index in the epoch's set. */
   readonly proposer: number;
   readonly instance: number;
+  readonly hasTransaction?: boolean;
 }
 
 export function createTwinsFixture(validators: number): TwinsFixture {
@@ -104,12 +109,10 @@ export function createTwinsFixture(validators: number): TwinsFixture {
       signatures.forget();
       messages.clear();
     },
-    header: ({ proposer, instance, ...place }) => ({
+    header: ({ proposer, instance, hasTransaction, ...place }) => ({
       ...place,
       proposer: at(place.epoch).validatorIndexOf[proposer] as ValidatorIndex,
-      bodyRoot: EMPTY_BODY,
-      transactionCount: 0,
-      bodyBytes: 0,
+      ...(hasTransaction === true ? FILLED_BODY : EMPTY_BODY),
       executedRoot: roots[instance] as StateRoot,
       ...PLAIN_BLOCK,
     }),

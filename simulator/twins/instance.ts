@@ -76,7 +76,8 @@ function coreOf({ fixture, scenario }: Stage, validator: number, closing: FinalH
     isKeyShared: scenario.twins.includes(validator),
     skipsDoubleSignCheck: true,
   };
-  return createConsensus(fixture.options(validator, harness, closing));
+  const options = fixture.options(validator, harness, closing);
+  return createConsensus(scenario.finality === "fast" ? { ...options, fastFromHeight: () => Height.ZERO } : options);
 }
 
 /** The header names the instance's final height as executed, so leaders that lag close the epoch later (E4). Above a closing block it is
@@ -92,7 +93,7 @@ export function headerOf({ fixture, scenario }: Stage, by: Instance, build: Buil
   const executedHeight = Height.of(Math.min(height - 1, Math.max(parent?.executedHeight ?? 0, by.finalHeaders.length)));
   const isClosing = by.proof === undefined && scenario.boundary !== undefined && executedHeight >= scenario.boundary - 1;
   const end: EpochEnd = { nextSetHash: fixture.nextSetHash, closingHash: ZERO_HASH };
-  return fixture.header({ ...place, executedHeight, ...(isClosing ? { end } : {}) });
+  return fixture.header({ ...place, executedHeight, ...(isClosing ? { end } : { hasTransaction: scenario.finality === "fast" }) });
 }
 
 type Groups = readonly (readonly number[])[];

@@ -2,6 +2,7 @@
 
 import { CommandFailure } from "../../node/command/failure.ts";
 import { helpOf, integerOf, type OptionValues, readOptions } from "../../node/command/options.ts";
+import type { TwinsMode } from "./scenario.ts";
 import { INSTANCES_MAX, type SpaceShape } from "./space.ts";
 
 /** sample: so many scenarios in an order that the seed decides, each at most once. exhaustive: all of them. index: the one of this
@@ -46,7 +47,12 @@ const OPTIONS = {
     value: "H",
     about: `the epoch ends at this height or soon after, 1 to ${ROUNDS_MAX}, and a newcomer takes the last validator's place (none)`,
   },
-  picked: { type: "boolean", about: "with --boundary: rounds from a short list that is made for one, with 4 validators and 1 twin" },
+  finality: { type: "string", value: "standard|fast", about: "fast: blocks have a transaction, and get fast votes and keeps (standard)" },
+  silent: { type: "boolean", about: "the twins stay cut off when the network heals" },
+  picked: {
+    type: "boolean",
+    about: "rounds from a short list that is made for --boundary, with 4 validators and 1 twin, or else for --finality fast",
+  },
   scenarios: {
     type: "string",
     value: "N",
@@ -68,6 +74,7 @@ export const TWINS_USAGE = helpOf(OPTIONS, {
     "npm run twins -- --rounds 4 --scenarios 5000",
     "npm run twins -- --rounds 2 --phases 1 --exhaustive",
     "npm run twins -- --boundary 1 --picked               # from one validator set to the next",
+    "npm run twins -- --finality fast --picked --silent   # fast votes and keeps",
     "npm run twins -- --index 8151                        # one scenario again",
   ],
   notes: "Exit codes: 0 ok, 1 usage, 2 environment, 127 an instance crashed, 128 no progress after the heal, 129 a safety violation.",
@@ -83,8 +90,14 @@ export function parseTwinsOptions(args: readonly string[]): ParsedTwinsOptions {
     refuseOthers("--scenario", values, ["scenario", "json"]);
     return { type: "run", options: { type: "file", path: values.scenario, json } };
   }
-  const options: TwinsOptions = { type: "space", shape: shapeOf(values), plan: planOf(values), json };
+  const options: TwinsOptions = { type: "space", shape: { ...modeOf(values), ...shapeOf(values) }, plan: planOf(values), json };
   return { type: "run", options };
+}
+
+function modeOf({ finality = "standard", silent }: Values): TwinsMode {
+  if (finality !== "standard" && finality !== "fast")
+    throw new CommandFailure("usage", `--finality must be standard or fast, not ${JSON.stringify(finality)}`);
+  return { ...(finality === "fast" && { finality }), ...(silent === true && { silent }) };
 }
 
 function shapeOf(values: Values): SpaceShape {
@@ -92,12 +105,19 @@ function shapeOf(values: Values): SpaceShape {
   const twins = integerOf(values.twins, { name: "--twins", min: 0, max: validators, fallback: DEFAULTS.twins });
   const rounds = integerOf(values.rounds, { name: "--rounds", min: 1, max: ROUNDS_MAX, fallback: DEFAULTS.rounds });
   const phases = integerOf(values.phases, { name: "--phases", min: 1, max: 2, fallback: DEFAULTS.phases }) === 1 ? 1 : 2;
+  if (values.silent === true && 3 * twins >= validators)
+    throw new CommandFailure("usage", "--silent needs a quorum of validators that run once; lower --twins");
+  if (values.picked === true && values.boundary === undefined) {
+    if (values.finality !== "fast" || values.phases !== undefined)
+      throw new CommandFailure("usage", "--picked needs --boundary or --finality fast, and leaves nothing to choose for --phases");
+    return { validators, twins, rounds, phases, isPicked: true };
+  }
   if (validators + twins > INSTANCES_MAX) {
     const asked = `--validators ${validators} with --twins ${twins}`;
     throw new CommandFailure("usage", `${asked} are ${validators + twins} instances; at most ${INSTANCES_MAX} can be enumerated`);
   }
-  if (values.picked === true && (values.boundary === undefined || (values.validators ?? values.twins ?? values.phases) !== undefined))
-    throw new CommandFailure("usage", "--picked needs --boundary, and leaves nothing to choose for --validators, --twins and --phases");
+  if (values.picked === true && (values.validators ?? values.twins ?? values.phases) !== undefined)
+    throw new CommandFailure("usage", "--picked with --boundary leaves nothing to choose for --validators, --twins and --phases");
   if (values.boundary === undefined) return { validators, twins, rounds, phases };
   const boundary = integerOf(values.boundary, { name: "--boundary", min: 1, max: ROUNDS_MAX, fallback: 1 });
   if (twins === validators)
@@ -110,13 +130,15 @@ function shapeOf(values: Values): SpaceShape {
   return { validators, twins, rounds, phases, boundary, ...(values.picked === true ? { isPicked: true } : {}) };
 }
 
+const SHAPE_OPTIONS = ["validators", "twins", "rounds", "phases", "boundary", "picked", "finality", "silent"] as const;
+
 function planOf(values: Values): TwinsPlan {
   if (values.exhaustive === true) {
-    refuseOthers("--exhaustive", values, ["exhaustive", "validators", "twins", "rounds", "phases", "boundary", "picked", "json"]);
+    refuseOthers("--exhaustive", values, ["exhaustive", ...SHAPE_OPTIONS, "json"]);
     return { type: "exhaustive" };
   }
   if (values.index !== undefined) {
-    refuseOthers("--index", values, ["index", "validators", "twins", "rounds", "phases", "boundary", "picked", "json"]);
+    refuseOthers("--index", values, ["index", ...SHAPE_OPTIONS, "json"]);
     if (!/^\d{1,60}$/.test(values.index)) {
       throw new CommandFailure("usage", `--index must be a whole number, not ${JSON.stringify(values.index)}`);
     }

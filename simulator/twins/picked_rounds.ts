@@ -3,7 +3,7 @@
  *  the schedules of `../epochs/catalog.ts`. */
 
 import { assert } from "../../types/assert.ts";
-import type { TwinsRound } from "./scenario.ts";
+import type { TwinsCast, TwinsRound } from "./scenario.ts";
 import type { NumberedScenarios } from "./space.ts";
 
 /** 0 and 4 are the twins, 1 and 2 stay, 3 leaves, 5 joins. */
@@ -54,14 +54,22 @@ const LEADERS = [0, 1];
 const ROUNDS = LEADERS.flatMap((leader) => NETWORKS.map((network): TwinsRound => ({ leader, ...network })));
 
 export function createPickedSpace({ rounds, boundary }: { readonly rounds: number; readonly boundary: number }): NumberedScenarios {
-  const base = BigInt(ROUNDS.length);
+  return createSpaceOfRounds({ validators: 4, twins: [0], boundary }, { choices: ROUNDS, rounds });
+}
+
+/** All sequences of so many rounds out of `choices`. */
+export function createSpaceOfRounds(
+  cast: TwinsCast,
+  { choices, rounds }: { readonly choices: readonly TwinsRound[]; readonly rounds: number },
+): NumberedScenarios {
+  const base = BigInt(choices.length);
   const total = base ** BigInt(rounds);
   return {
     total,
     scenarioAt(index) {
       assert(index >= 0n && index < total, "a scenario's number is below their total");
       const digits = Array.from({ length: rounds }, (_, round) => Number((index / base ** BigInt(round)) % base));
-      return { type: "twins", validators: 4, twins: [0], boundary, rounds: digits.map((digit) => ROUNDS[digit] as TwinsRound) };
+      return { type: "twins", ...cast, rounds: digits.map((digit) => choices[digit] as TwinsRound) };
     },
   };
 }

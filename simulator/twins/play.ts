@@ -3,6 +3,7 @@
 
 import type { TwinsViolation } from "./checker.ts";
 import { createTwinsCluster, type TwinsCluster } from "./cluster.ts";
+import type { FastEvent } from "./fast_checker.ts";
 import type { TwinsFixture } from "./fixture.ts";
 import { instanceCountOf, type TwinsScenario } from "./scenario.ts";
 
@@ -15,6 +16,7 @@ export interface Outcome {
   readonly recoveryViews: number;
   readonly evidenceCount: number;
   readonly stepCount: number;
+  readonly fastEvents: readonly FastEvent[];
   /** Absent: the scenario has one epoch. */
   readonly ending?: Ending;
 }
@@ -48,21 +50,23 @@ export function playScenario(fixture: TwinsFixture, scenario: TwinsScenario): Ou
     const detail = error instanceof Error ? `${error.name}: ${error.message}` : String(error);
     checker.report({ invariant: "noCrash", kind: "crash", detail: `an instance stopped with ${detail}` });
   }
-  const { violations, evidenceCount } = checker;
+  const { violations, evidenceCount, fastEvents } = checker;
   const ending = { beforeHeal, byTail: checker.isEndedByTail, withConflicts: checker.certifiedClosings > 1 };
-  const outcome = { violations, heightBeforeHeal, recoveryViews, evidenceCount, stepCount: cluster.stepCount };
+  const outcome = { violations, heightBeforeHeal, recoveryViews, evidenceCount, fastEvents, stepCount: cluster.stepCount };
   return scenario.boundary === undefined ? outcome : { ...outcome, ending };
 }
 
 function recover(cluster: TwinsCluster, scenario: TwinsScenario, heightBefore: number): number {
-  const everybody = [Array.from({ length: instanceCountOf(scenario) }, (_, instance) => instance)];
+  const all = Array.from({ length: instanceCountOf(scenario) }, (_, instance) => instance);
+  const cutOff = all.filter((instance) => scenario.silent === true && !cluster.checker.isHonest(instance));
+  const groups = [all.filter((instance) => !cutOff.includes(instance)), ...cutOff.map((instance) => [instance])];
   const { boundary } = scenario;
   // Adds the heights up to the boundary, and a first block of the next set, whose suspensions start afresh.
   const viewsMax = recoveryViewsMax(scenario.validators) + (boundary === undefined ? 0 : boundary + scenario.validators);
   const goal = (): number =>
     Math.max(heightBefore, boundary === undefined ? 0 : (cluster.checker.closingHeight ?? Number.POSITIVE_INFINITY));
   for (let views = 1; views <= viewsMax; views++) {
-    cluster.runSlot({ groups: everybody, commitGroups: everybody, deaf: [], gate: cluster.highestView });
+    cluster.runSlot({ groups, commitGroups: groups, deaf: [], gate: cluster.highestView });
     if (honestHeights(cluster, scenario).every((height) => height > goal())) return views;
   }
   const heights = honestHeights(cluster, scenario).join(", ");

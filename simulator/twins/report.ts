@@ -1,6 +1,7 @@
 /** The output of a Twins run: the verdict with the scenario's file and replay command, a JSON summary for scripts, and the exit code. */
 
 import { EXIT_CODES } from "../../node/command/failure.ts";
+import { FAST_EVENTS, type FastEvent } from "./fast_checker.ts";
 import { formatScenario } from "./scenario.ts";
 import type { SpaceShape } from "./space.ts";
 import { type BoundaryTallies, FAILURES_MAX, type Failure, type SweepResult } from "./sweep.ts";
@@ -49,6 +50,7 @@ export function textOf(report: TwinsReport): readonly string[] {
     `${scenarios}${of} scenarios in ${report.seconds.toFixed(1)} s, ${perSecond(report)} per second`,
     `${withFinality} had final blocks before the heal, ${withEvidence} gave evidence, the slowest recovered ${recoveryViewsMax} views after it`,
     ...(result.boundaries === undefined ? [] : [boundariesText(result.boundaries)]),
+    ...(result.fast === undefined ? [] : [fastText(result.fast)]),
   ];
   const first = failures.find(({ invariant }) => invariant === "agreement") ?? failures[0];
   if (first === undefined) return [...lines, "passed: all honest instances agree, nobody honest is accused, and all recovered"];
@@ -68,13 +70,22 @@ function failureText(failure: Failure, { space, path }: TwinsReport): readonly s
 const boundariesText = ({ beforeHeal, byTail, withConflicts }: BoundaryTallies): string =>
   `${beforeHeal} ended their epoch before the heal, ${byTail} by a tail block, ${withConflicts} had several certified closing blocks`;
 
+const fastText = (counts: Readonly<Record<FastEvent, number>>): string =>
+  Object.entries(FAST_EVENTS)
+    .map(([event, words]) => `${counts[event as FastEvent]} had ${words}`)
+    .join(", ");
+
 const KINDS = { safety: "a safety violation", liveness: "no progress", crash: "a crash" } as const;
 
-function shapeText({ validators, twins, rounds, phases, boundary, isPicked }: SpaceShape): string {
-  const end = boundary === undefined ? "" : ` --boundary ${boundary}`;
-  return isPicked === true
-    ? `--rounds ${rounds}${end} --picked`
-    : `--validators ${validators} --twins ${twins} --rounds ${rounds} --phases ${phases}${end}`;
+function shapeText({ validators, twins, rounds, phases, boundary, isPicked, finality, silent }: SpaceShape): string {
+  return [
+    ...(isPicked === true && boundary !== undefined ? [] : [`--validators ${validators} --twins ${twins}`]),
+    `--rounds ${rounds}`,
+    isPicked === true ? "--picked" : `--phases ${phases}`,
+    ...(boundary === undefined ? [] : [`--boundary ${boundary}`]),
+    ...(finality === undefined ? [] : [`--finality ${finality}`]),
+    ...(silent === true ? ["--silent"] : []),
+  ].join(" ");
 }
 
 const perSecond = ({ result, seconds }: TwinsReport): number => (seconds > 0 ? Math.round(result.scenarios / seconds) : 0);

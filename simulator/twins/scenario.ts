@@ -8,14 +8,22 @@ export interface TwinsRound {
   readonly leader: number;
   /** The network partition. Each instance is in exactly one group. */
   readonly groups: readonly (readonly number[])[];
-  /** The partition for commit votes, timeouts and their certificates; by default `groups`, which always applies to proposals, votes, QCs,
+  /** The partition for commit votes, timeouts, keeps and their certificates; by default `groups`, which always applies to proposals, votes, QCs,
    *  requests and responses. */
   readonly commitGroups?: readonly (readonly number[])[];
   /** These instances receive no votes and no QCs, but their own are delivered, so that one view can have both a QC and a TC. */
   readonly deaf?: readonly number[];
 }
 
-export interface TwinsScenario {
+/** How the rounds of a scenario are played. */
+export interface TwinsMode {
+  /** Fast finality is on from genesis, and blocks have a transaction (FF1). If omitted, it is off. */
+  readonly finality?: "fast";
+  /** The twins stay cut off when the network heals, so the honest validators must recover without their ballots. */
+  readonly silent?: true;
+}
+
+export interface TwinsScenario extends TwinsMode {
   readonly type: "twins";
   readonly validators: number;
   /** Validators that run twice. */
@@ -50,7 +58,11 @@ export type ParsedScenario =
 /** Reads decoded JSON or YAML. */
 export function parseTwinsScenario(value: unknown): ParsedScenario {
   const mistakes: string[] = [];
-  const document = objectAt(value, { path: "(file)", allowed: ["type", "validators", "twins", "rounds", "boundary"] }, mistakes);
+  const document = objectAt(
+    value,
+    { path: "(file)", allowed: ["type", "validators", "twins", "rounds", "boundary", "finality", "silent"] },
+    mistakes,
+  );
   if (document === undefined) return { ok: false, mistakes };
   if (document.type !== "twins") mistakes.push(`type: must be "twins", not ${shown(document.type)}`);
   const validators = integerAt(document.validators, { path: "validators", min: 1, max: VALIDATORS_MAX }, mistakes);
@@ -65,14 +77,17 @@ export function parseTwinsScenario(value: unknown): ParsedScenario {
   const rounds = arrayAt(document.rounds, { path: "rounds", max: ROUNDS_MAX }, mistakes).map((round, index) =>
     roundAt(round, { path: `rounds[${index}]`, validators, instances }, mistakes),
   );
+  const mode = modeAt(document, mistakes);
   if (mistakes.length > 0) return { ok: false, mistakes };
-  return { ok: true, scenario: { type: "twins", ...cast, rounds } };
+  return { ok: true, scenario: { type: "twins", ...cast, ...mode, rounds } };
 }
 
 /** JSON with one round a line, as scenario files are kept. */
 export function formatScenario(scenario: TwinsScenario): string {
-  const { type, validators, twins, boundary, rounds } = scenario;
-  const end = boundary === undefined ? "" : `, "boundary": ${boundary}`;
+  const { type, validators, twins, boundary, finality, silent, rounds } = scenario;
+  const end = Object.entries({ boundary, finality, silent })
+    .map(([key, value]) => (value === undefined ? "" : `, "${key}": ${JSON.stringify(value)}`))
+    .join("");
   const head = `"type": ${JSON.stringify(type)}, "validators": ${validators}, "twins": ${JSON.stringify(twins)}${end}`;
   const lines = rounds.map((round) => `    ${JSON.stringify(round)}`);
   return lines.length === 0 ? `{ ${head}, "rounds": [] }\n` : `{ ${head},\n  "rounds": [\n${lines.join(",\n")}\n  ] }\n`;
@@ -93,6 +108,12 @@ interface Bounds {
   readonly path: string;
   readonly min: number;
   readonly max: number;
+}
+
+function modeAt({ finality = "standard", silent = false }: Readonly<Record<string, unknown>>, mistakes: string[]): TwinsMode {
+  if (finality !== "standard" && finality !== "fast") mistakes.push(`finality: must be "standard" or "fast", not ${shown(finality)}`);
+  if (typeof silent !== "boolean") mistakes.push(`silent: must be true or false, not ${shown(silent)}`);
+  return { ...(finality === "fast" && { finality }), ...(silent === true && { silent }) };
 }
 
 function twinsAt(value: unknown, validators: number, mistakes: string[]): readonly number[] {

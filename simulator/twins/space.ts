@@ -8,10 +8,10 @@
 
 import { assert } from "../../types/assert.ts";
 import { groupsOfPartition, type Partition, partitionOfGroups } from "./partitions.ts";
-import type { TwinsRound, TwinsScenario } from "./scenario.ts";
+import type { TwinsMode, TwinsRound, TwinsScenario } from "./scenario.ts";
 import { type Component, createSymmetry, type OrbitClass, type Renaming, type Subgroup } from "./symmetry.ts";
 
-export interface SpaceShape {
+export interface SpaceShape extends TwinsMode {
   readonly validators: number;
   /** The first so many validators run twice. */
   readonly twins: number;
@@ -20,7 +20,7 @@ export interface SpaceShape {
   readonly phases: 1 | 2;
   /** As in a scenario. The leaving validator is not twinned. */
   readonly boundary?: number;
-  /** Rounds are those of `picked_rounds.ts` instead of all. */
+  /** Rounds are those of `picked_rounds.ts`, or without a boundary those of `fast_rounds.ts`, instead of all. */
   readonly isPicked?: true;
 }
 

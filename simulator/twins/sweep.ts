@@ -3,12 +3,15 @@
 
 import { assert } from "../../types/assert.ts";
 import type { TwinsViolation } from "./checker.ts";
+import type { FastEvent } from "./fast_checker.ts";
+import { createFastSpace } from "./fast_rounds.ts";
 import type { TwinsFixture } from "./fixture.ts";
 import type { TwinsPlan } from "./options.ts";
+import { createPickedSpace } from "./picked_rounds.ts";
 import { type Ending, playScenario } from "./play.ts";
 import { createSampler } from "./sampler.ts";
 import type { TwinsScenario } from "./scenario.ts";
-import type { NumberedScenarios } from "./space.ts";
+import { createScenarioSpace, type NumberedScenarios, type SpaceShape } from "./space.ts";
 
 /** A failed scenario, with its most severe violation. */
 export interface Failure extends TwinsViolation {
@@ -28,6 +31,8 @@ export interface Tallies {
   steps: number;
   /** Absent: the scenarios have one epoch. */
   boundaries?: BoundaryTallies;
+  /** With fast finality: the number of scenarios that reached each event, before or after the heal. */
+  fast?: Record<FastEvent, number>;
 }
 
 /** The number of scenarios with each property of `Ending`. */
@@ -39,6 +44,17 @@ export interface SweepResult extends Readonly<Tallies> {
 
 /** A sweep stops at this many failed scenarios: more of them say nothing new. */
 export const FAILURES_MAX = 10;
+
+/** The scenarios of a shape, in its mode. */
+export function spaceOf(shape: SpaceShape): NumberedScenarios {
+  const { rounds, boundary, isPicked, finality, silent } = shape;
+  const picked = (): NumberedScenarios => (boundary === undefined ? createFastSpace(shape) : createPickedSpace({ rounds, boundary }));
+  const space = isPicked === true ? picked() : createScenarioSpace(shape);
+  return {
+    total: space.total,
+    scenarioAt: (index) => ({ ...space.scenarioAt(index), ...(finality && { finality }), ...(silent && { silent }) }),
+  };
+}
 
 export function sweep(
   runs: { readonly fixture: TwinsFixture; readonly space: NumberedScenarios; readonly plan: TwinsPlan },
@@ -73,6 +89,10 @@ function playInto(tallies: Tallies, fixture: TwinsFixture, scenario: TwinsScenar
   if (outcome.ending !== undefined) {
     tallies.boundaries ??= { beforeHeal: 0, byTail: 0, withConflicts: 0 };
     for (const kind of ["beforeHeal", "byTail", "withConflicts"] as const) if (outcome.ending[kind]) tallies.boundaries[kind]++;
+  }
+  if (scenario.finality === "fast") {
+    tallies.fast ??= { fastCertificate: 0, quorumBelowFast: 0, keep: 0, keptCertificate: 0, keptParent: 0, beaten: 0 };
+    for (const event of outcome.fastEvents) tallies.fast[event]++;
   }
   return gravestOf(outcome.violations);
 }
