@@ -11,6 +11,8 @@ export interface Verdict {
   readonly states: number;
   /** For each fault that was found, a shortest schedule to it, as in "0: Vote(A); 0: Timeout". */
   readonly faults: Partial<Record<Fault, string>>;
+  /** The state of the fork or stall. */
+  readonly last?: { readonly setup: Setup; readonly state: State };
 }
 
 export interface Network {
@@ -43,19 +45,23 @@ export function checkViews(setups: readonly Setup[], rules: Rules): Verdict {
       const seen = seenWithByzantine(setup, rules, state);
       const last = state.reachedBy?.step.validator;
       if (last !== undefined && isEvidence(state.signed[last] ?? 0, seen)) faults.evidence ??= describeSchedule(state);
-      if (isStalled(setup, rules, state)) return { states, faults: { ...faults, stall: describeSchedule(state) } };
+      if (isStalled(setup, rules, state)) return { states, last: { setup, state }, faults: { ...faults, stall: describeSchedule(state) } };
       const outcome = outcomeOf(rules, seen);
       const key = `${outcome.certified}/${outcome.final}/${outcome.maySkip}`;
       if (outcomes.has(key)) continue;
       const chains = findFork([...outcomes.set(key, outcome).values()])?.map((chain) => chain.trim());
       if (chains !== undefined)
-        return { states, faults: { ...faults, fork: `${describeSchedule(state)} (final: ${chains.join(" and ")})` } };
+        return {
+          states,
+          last: { setup, state },
+          faults: { ...faults, fork: `${describeSchedule(state)} (final: ${chains.join(" and ")})` },
+        };
     }
   }
   return { states, faults };
 }
 
-function outcomeOf(rules: Rules, seen: Seen): Outcome {
+export function outcomeOf(rules: Rules, seen: Seen): Outcome {
   const blocks = seen.proposals.map((_, block) => block);
   return {
     certified: blocks.filter((block) => rules.isCertified(block, seen)),

@@ -93,7 +93,7 @@ export function stepsOf({ byzantine }: Setup, rules: Rules, seen: Seen): Step[] 
     for (const [block, { mayBeFast }] of seen.proposals.entries()) {
       if (rules.mayVote(own)) allow(vote(block));
       if (rules.mayVote(own) && mayBeFast) allow(fastVote(block));
-      if (rules.mayCommit(own, block) && rules.hasQuorumOfVotes(block, seen)) allow(commitVote(block));
+      if (rules.mayCommit(own, block) && rules.callsForCommitVotes(block, seen)) allow(commitVote(block));
       if (mayBeFast && hasFastVote(block, seen) && rules.mayKeep(own, block, seen)) allow(keep(block));
     }
   }

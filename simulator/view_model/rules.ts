@@ -1,4 +1,4 @@
-/** The signing rules of one view, as README.md states them. Where no block may be fast, they are R2 to R5. A planted bug replaces one of
+/** The signing rules of one view, which are R2 to R5, and for fast blocks FF2 to FF6, FF8 and FF9. A planted bug replaces one of
  *  these functions, so they call each other through `this`. */
 
 import {
@@ -72,6 +72,12 @@ export const RULES = {
   /** R3: a QC. The two kinds of vote are never added up. */
   hasQuorumOfVotes(block: Block, seen: Seen): boolean {
     return Math.max(weightOf(seen, vote(block)), this.fastWeight(block, seen)) >= seen.thresholds.quorum;
+  },
+
+  /** FF9: where F = Q, a QC of fast votes is final already. */
+  callsForCommitVotes(block: Block, seen: Seen): boolean {
+    const { fast, quorum } = seen.thresholds;
+    return this.hasQuorumOfVotes(block, seen) && (fast > quorum || this.fastWeight(block, seen) < fast);
   },
 
   /** A QC or KC: later blocks may build on this one. */
