@@ -9,7 +9,6 @@ import type { Durable, FinalityEntry, OperationEntry, ReplicaSnapshot } from "..
 import type { Block } from "../types/blocks/block.ts";
 import { toHex } from "../types/bytes.ts";
 import { type BlockHash, Height, type StateRoot, type TransactionHash } from "../types/ids.ts";
-import type { Evidence } from "../types/votes/evidence.ts";
 import { type CheckedDurable, checkDurable, checkReplaced, checkSnapshot, contextOf, type DurableContext } from "./durable_check.ts";
 import { invalidCall, StoreError, stoppedError, writeError } from "./errors.ts";
 import { type FileStoreOptions, recoveryOf } from "./file_store_options.ts";
@@ -19,7 +18,7 @@ import type { StoreIndex } from "./indexes/store_index.ts";
 import type { AdoptedHistory, LiveSizes, Recovered, Store, StoredSnapshots, TransactionLocation } from "./interface.ts";
 import { FIRST_LAZY_FRAMES, type StoreLimits } from "./limits.ts";
 import { withLocations } from "./logs/block_locations.ts";
-import { expiredEvidence } from "./logs/evidence_log.ts";
+import { expiredEpochs } from "./logs/evidence_log.ts";
 import type { LogPositions } from "./logs/journal_codec.ts";
 import { isFinalityAlone, type JournalChange, NO_CHANGE, type StoredFinality } from "./logs/live_state.ts";
 import type { StoredOperation } from "./logs/operation_log.ts";
@@ -115,9 +114,11 @@ class FileStore implements Store {
   async save(durable: Durable): Promise<void> {
     this.#requireOpen();
     const checked = checkDurable(durable, this.#context);
+    if (this.#parts.evidence.isFull) this.#rewriteEvidence();
     try {
+      this.#parts.raiseFormatFor(durable);
       for (const proof of durable.boundaries ?? []) this.#parts.boundaries.save(proof);
-      this.#write(checked, durable.evidence);
+      this.#write(checked, durable);
     } catch (error) {
       throw this.#stop(error);
     }
@@ -196,12 +197,9 @@ class FileStore implements Store {
 
   async pruneEvidence(keptMs: number): Promise<number> {
     this.#requireOpen();
-    const { evidence, journal } = this.#parts;
-    const expired = expiredEvidence(this, keptMs);
-    if (expired.length === 0) return 0;
-    this.#notePruned(() => ({ evidenceStart: evidence.writeWithout(expired) }));
-    Array.from(evidence.removeBefore(journal.live.evidenceStart as LogStart));
-    return expired.length;
+    const count = this.#parts.evidence.forget(expiredEpochs(this, keptMs));
+    if (count > 0) this.#rewriteEvidence();
+    return count;
   }
 
   finality(height: Height): FinalityEntry | undefined {
@@ -246,10 +244,8 @@ class FileStore implements Store {
   readonly mayBeLate: Store["mayBeLate"] = (hashes, position) => this.#refusal !== undefined || this.#index.mayBeLate(hashes, position);
   readonly id: Store["id"] = () => toHex(this.#parts.signingId ?? this.#parts.storeId);
   readonly boundary: Store["boundary"] = (epoch) => this.#parts.boundaries.get(epoch);
-
-  evidence(): readonly Evidence[] {
-    return this.#parts.evidence.all;
-  }
+  readonly evidence: Store["evidence"] = () => this.#parts.evidence.all;
+  readonly beatenProof: Store["beatenProof"] = (epoch, view) => this.#parts.evidence.beatenProof(epoch, view);
 
   async close(): Promise<void> {
     if (this.#refusal?.code === "closed") return;
@@ -269,19 +265,17 @@ class FileStore implements Store {
     }
   }
 
-  #write(checked: CheckedDurable, newEvidence: readonly Evidence[]): void {
+  #write(checked: CheckedDurable, durable: Pick<Durable, "evidence" | "beaten">): void {
     const { journal, blocks, finality, operations, evidence } = this.#parts;
     for (const entry of checked.repeatedOperations) {
       const location = this.#index.operationAt(entry.height);
       if (location !== undefined) operations.checkSame(entry, location);
     }
     if (journal.isFull) this.#rotateJournal();
-    const evidenceEnd = evidence.end;
     const saved = blocks.save(checked.blocks);
     if (saved.isSynced) this.#synced = { ...this.#synced, blocks: blocks.end };
-    evidence.save(newEvidence);
+    const hasEvidence = evidence.save(durable);
     const { storedBlocks, storedFinality } = withLocations(checked, { locations: saved.locations, pending: journal.live.pending });
-    const hasEvidence = evidence.end.length !== evidenceEnd.length || evidence.end.segment !== evidenceEnd.segment;
     const { records, shares, stop } = checked;
     const isJournaled =
       hasEvidence || stop !== undefined || [records, storedBlocks, storedFinality, shares].some((items) => items.length > 0);
@@ -299,6 +293,12 @@ class FileStore implements Store {
     if (this.#framesSinceSync >= this.#limits.framesPerLazySync) this.#syncLazy();
     this.#index.addFinality(storedFinality);
     this.#index.addOperations(storedOperations);
+  }
+
+  #rewriteEvidence(): void {
+    const { evidence, journal } = this.#parts;
+    this.#notePruned(() => ({ evidenceStart: evidence.rewrite() }));
+    Array.from(evidence.removeBefore(journal.live.evidenceStart as LogStart));
   }
 
   /** E35: records a pruning in the journal, durably, before any file is deleted. */

@@ -5,7 +5,8 @@ import type { ChunkName } from "../types/application.ts";
 import type { Block } from "../types/blocks/block.ts";
 import type { BoundaryProof } from "../types/blocks/boundary.ts";
 import type { HashColumn } from "../types/collections/hash_column.ts";
-import type { BlockHash, ChainId, Epoch, Height, StateRoot, StoreId, TransactionHash } from "../types/ids.ts";
+import type { BlockHash, ChainId, Epoch, Height, StateRoot, StoreId, TransactionHash, View } from "../types/ids.ts";
+import type { BeatenProof } from "../types/votes/beaten_proof.ts";
 import type { Evidence } from "../types/votes/evidence.ts";
 import type { SafetyRecord } from "../types/votes/safety_record.ts";
 import type { SigningStop } from "../types/votes/signing_stop.ts";
@@ -121,8 +122,8 @@ export interface Store {
   /** E34: removes the oldest part of the history if the history exceeds `bytesMax` on disk and that part is not needed (E33). Resolves to
    *  the new first height, or to undefined if nothing was removed. */
   prune(bytesMax: number): Promise<Height | undefined>;
-  /** E33: removes the evidence of epochs that ended `keptMs` or more before the last final block. Resolves to the number of pieces
-   *  removed. */
+  /** E33: removes the evidence and beaten proofs of epochs that ended `keptMs` or more before the last final block. Resolves to the
+   *  number of pieces removed. */
   pruneEvidence(keptMs: number): Promise<number>;
   /** 0 while nothing is final. */
   readonly finalHeight: Height;
@@ -144,6 +145,8 @@ export interface Store {
   /** I5: false if `locate` with `isLate` would certainly not find the hash at this position. It reads nothing from disk. */
   mayBeLate(hashes: HashColumn, position: number): boolean;
   evidence(): readonly Evidence[];
+  /** FF6: why we kept another block than that of our fast vote in this view. Undefined if we did not, or the proof is no longer kept. */
+  beatenProof(epoch: Epoch, view: View): BeatenProof | undefined;
   /** E7: the proof of this epoch's end; undefined if it has not ended. */
   boundary(epoch: Epoch): BoundaryProof | undefined;
   close(): Promise<void>;

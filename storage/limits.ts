@@ -56,6 +56,8 @@ export interface StoreLimits {
   readonly stateSyncBlocks: number;
   /** Pieces of evidence kept against one validator; more are dropped. */
   readonly evidencePerValidatorMax: number;
+  /** FF6: proofs of beaten blocks that are kept; a further one displaces the oldest. */
+  readonly beatenProofsMax: number;
 }
 
 export const STORE_LIMITS: StoreLimits = {
@@ -81,6 +83,7 @@ export const STORE_LIMITS: StoreLimits = {
   commonHeightsApart: COMMON_HEIGHTS_APART,
   stateSyncBlocks: STATE_SYNC_BLOCKS,
   evidencePerValidatorMax: 64,
+  beatenProofsMax: 1_024,
 };
 
 /** I4: until a run is complete it is in memory; after a crash it is read from the blocks again. */

@@ -18,7 +18,8 @@ import { checkIdentity } from "./files/identity_file.ts";
 import { receiptPositions } from "./indexes/receipt_positions.ts";
 import type { AdoptedHistory, LiveSizes, Recovered, Store, StoredSnapshots, StoreIdentity, TransactionLocation } from "./interface.ts";
 import { PARTS_READ_BYTES, SHARE_BLOCKS_MAX, STORE_LIMITS } from "./limits.ts";
-import { EvidenceSet, expiredEvidence } from "./logs/evidence_log.ts";
+import { BeatenSet } from "./logs/beaten_set.ts";
+import { EvidenceSet, expiredEpochs } from "./logs/evidence_log.ts";
 import { isPrunable, type Origin, stopAfter } from "./logs/live_state.ts";
 import { operationsEqual } from "./logs/operation_codec.ts";
 import { nameOfBytes } from "./snapshots/snapshots.ts";
@@ -51,6 +52,7 @@ interface Disk {
   readonly operations: Map<Height, OperationEntry>;
   readonly transactions: Map<TransactionHash, TransactionLocation>;
   readonly evidence: EvidenceSet;
+  readonly beaten: BeatenSet;
   readonly boundaries: Map<Epoch, BoundaryProof>;
   /** Our shares of blocks above the final head, in the order of saving. */
   shares: readonly StoredShares[];
@@ -119,6 +121,7 @@ class MemoryStoreTwin implements MemoryStore {
     disk.stop = stopAfter(disk.stop, checked.stop);
     for (const entry of checked.operations) logOperation(disk, entry);
     for (const evidence of durable.evidence) disk.evidence.add(evidence);
+    for (const proof of durable.beaten ?? []) disk.beaten.add(proof);
     for (const proof of durable.boundaries ?? []) disk.boundaries.set(proof.closing.epoch, proof);
   }
 
@@ -144,9 +147,8 @@ class MemoryStoreTwin implements MemoryStore {
 
   async pruneEvidence(keptMs: number): Promise<number> {
     this.#requireOpen();
-    const expired = expiredEvidence(this, keptMs);
-    this.#disk.evidence.forget(expired);
-    return expired.length;
+    const isExpired = expiredEpochs(this, keptMs);
+    return this.#disk.evidence.forget(isExpired) + this.#disk.beaten.forget(isExpired);
   }
 
   pruneTo(height: Height): void {
@@ -267,6 +269,7 @@ class MemoryStoreTwin implements MemoryStore {
   }
 
   readonly mayBeLate: Store["mayBeLate"] = () => true;
+  readonly beatenProof: Store["beatenProof"] = (epoch, view) => this.#disk.beaten.get(epoch, view);
 
   locate(hash: TransactionHash): TransactionLocation | undefined {
     return this.#disk.transactions.get(hash);
@@ -325,6 +328,7 @@ function emptyDisk(): Disk {
     operations: new Map(),
     transactions: new Map(),
     evidence: new EvidenceSet(STORE_LIMITS.evidencePerValidatorMax),
+    beaten: new BeatenSet(STORE_LIMITS.beatenProofsMax),
     boundaries: new Map(),
     shares: [],
     snapshot: undefined,

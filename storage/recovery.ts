@@ -5,6 +5,7 @@ import { randomBytes } from "node:crypto";
 import { hostname } from "node:os";
 import { Height, View } from "../types/ids.ts";
 import { corruptError, StoreError } from "./errors.ts";
+import { createFormatRaiser } from "./fast_format.ts";
 import { type FileLock, type Files, nameOf, TEMPORARY_SUFFIX } from "./files/files.ts";
 import { checkIdentity, IDENTITY_FILE, readIdentity, renewIdentity, type StoredIdentity, writeIdentity } from "./files/identity_file.ts";
 import type { StoreIdentity } from "./interface.ts";
@@ -49,6 +50,7 @@ export interface StoreParts {
   readonly evidence: EvidenceLog;
   readonly boundaries: BoundaryLog;
   readonly counters: readonly CounterFile[];
+  readonly raiseFormatFor: ReturnType<typeof createFormatRaiser>;
   readonly repairs: readonly string[];
 }
 
@@ -140,9 +142,10 @@ function createParts(options: RecoveryOptions, isLost: boolean): StoreParts {
     blocks: new BlockStore(blocks, limits),
     finality: new FinalityLog(finality, { entriesPerSegment: limits.finalitySegmentEntries, start: { segment: 1, height: Height.ZERO } }),
     operations: new OperationLog(operations, { lastHeight: Height.ZERO, limits }),
-    evidence: new EvidenceLog(evidence, limits.evidencePerValidatorMax),
+    evidence: new EvidenceLog(evidence, limits),
     boundaries: new BoundaryLog(files, directory),
     counters,
+    raiseFormatFor: createFormatRaiser(files, directory),
     repairs: [],
   };
 }
@@ -185,7 +188,7 @@ function openExisting(options: RecoveryOptions, { contents, ...identity }: Store
   const blocks = new BlockStore(blockLog.log, limits);
   const truncatedBytes = blockLog.truncatedBytes - blocks.restore(journaled);
   if (truncatedBytes > 0) reports.push(truncationReport("blocks", truncatedBytes));
-  const evidence = new EvidenceLog(open("evidence", positions.evidence, refuseAll), limits.evidencePerValidatorMax);
+  const evidence = new EvidenceLog(open("evidence", positions.evidence, refuseAll), limits);
   const finality = openFinality(journal, { log: open("finality", positions.finality, refuseAll), unlogged, limits });
   const followed = followOperations({ journal, finality, from: positions });
   const operationLog = open("operations", positions.operations, followed.accept);
@@ -195,9 +198,11 @@ function openExisting(options: RecoveryOptions, { contents, ...identity }: Store
   files.syncDirectory(directory);
   // E39: the format is upgraded last, and atomically; until then this is an intact store of the older format. A backup's file list is
   // outdated from here on.
-  if (identity.format !== STORE_FORMAT || contents !== undefined) writeIdentity(files, directory, { ...identity, signingId });
+  const format = Math.max(identity.format ?? 0, STORE_FORMAT);
+  if (identity.format !== format || contents !== undefined) writeIdentity(files, directory, { ...identity, signingId }, format);
   const boundaries = new BoundaryLog(files, directory);
-  return { storeId, signingId, journal, blocks, finality, operations, evidence, boundaries, counters, repairs: reports };
+  const raiseFormatFor = createFormatRaiser(files, directory);
+  return { storeId, signingId, journal, blocks, finality, operations, evidence, boundaries, counters, raiseFormatFor, repairs: reports };
 }
 
 /** Runs a check. Returns false if it found an old copy or a lost store, and the options accept that. */

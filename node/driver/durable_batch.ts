@@ -13,6 +13,7 @@ export function mergeDurable(parts: readonly Durable[]): Durable | undefined {
   }
   const stop = parts.findLast((part) => part.stop !== undefined)?.stop;
   const boundaries = parts.flatMap((part) => part.boundaries ?? []);
+  const beaten = parts.flatMap((part) => part.beaten ?? []);
   return {
     records: [...records.values()],
     blocks: parts.flatMap((part) => part.blocks),
@@ -22,5 +23,6 @@ export function mergeDurable(parts: readonly Durable[]): Durable | undefined {
     shares: parts.flatMap((part) => part.shares),
     ...(stop === undefined ? {} : { stop }),
     ...(boundaries.length === 0 ? {} : { boundaries }),
+    ...(beaten.length === 0 ? {} : { beaten }),
   };
 }

@@ -56,7 +56,7 @@ export function createSimulatedDisk(identity: StoreIdentity): SimulatedDisk {
   let prunedBelow = 1;
   /** Restores the adopted history that the log continues, after a state sync. */
   let begin: ((empty: MemoryStore) => MemoryStore) | undefined;
-  /** Earlier safety records, evidence and boundary proofs, which survive every state sync. */
+  /** Earlier safety records, evidence, boundary proofs and beaten proofs, which survive every state sync. */
   let signed: readonly Durable[] = [];
 
   function append(durable: Durable): void {

@@ -6,7 +6,7 @@ import { fromHex, toHex, tryFromHex } from "../../types/bytes.ts";
 import { type ChainId, parseHash } from "../../types/ids.ts";
 import { corruptError, StoreError, storeFormatError, versionError } from "../errors.ts";
 import type { StoreIdentity } from "../interface.ts";
-import { STORE_FORMAT } from "../logs/frame.ts";
+import { FAST_STORE_FORMAT, STORE_FORMAT } from "../logs/frame.ts";
 import { STORE_ID_BYTES } from "../logs/segment_header.ts";
 import { type Files, replaceNow } from "./files.ts";
 
@@ -97,7 +97,7 @@ export function identityDigest(identity: StoreIdentity): Uint8Array {
 }
 
 /** The formats that can be opened. An older store is upgraded by opening it, since its logs and journal are read unchanged. */
-const READ_FORMATS: readonly number[] = [3, 4, STORE_FORMAT];
+const READ_FORMATS: readonly number[] = [3, 4, STORE_FORMAT, FAST_STORE_FORMAT];
 const IDENTITY_TEXT =
   /^sealstone store format \d+\nchain ([0-9a-f]{64})\nvalidator ([^\n]*)\nstore ([0-9a-f]{32})\n(?:signs as ([0-9a-f]{32})\n)?/;
 

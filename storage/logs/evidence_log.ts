@@ -1,25 +1,39 @@
 /** R12: evidence survives a restart. Each piece is stored once, in its own frame, and synced before the journal frame that covers it. At
  *  most `evidencePerValidatorMax` pieces are kept per validator: one is enough for slashing, and an offender must not fill the disk. E33:
- *  when some evidence has expired, the rest is appended again, and the log begins there. */
+ *  when some evidence has expired, the rest is appended again, and the log begins there. FF6: the log also holds our
+ *  proofs of beaten blocks, which expire like evidence. */
 
+import type { Durable } from "../../engine/replica/interface.ts";
 import { toHex } from "../../types/bytes.ts";
+import type { Codec } from "../../types/codec.ts";
+import type { Epoch, View } from "../../types/ids.ts";
+import { type BeatenProof, beatenProofCodec } from "../../types/votes/beaten_proof.ts";
 import { type Evidence, evidenceCodec, offenceOf } from "../../types/votes/evidence.ts";
 import { corruptError, versionError } from "../errors.ts";
 import type { Store } from "../interface.ts";
+import type { StoreLimits } from "../limits.ts";
+import { BeatenSet } from "./beaten_set.ts";
 import type { LogPosition, LogStart, SegmentedLog } from "./segmented_log.ts";
+
+/** Precedes the encoding of a beaten proof. Evidence begins with its version, which is lower. */
+const BEATEN_TAG = 0xff;
 
 export class EvidenceLog {
   readonly #log: SegmentedLog;
   readonly #kept: EvidenceSet;
+  readonly #beaten: BeatenSet;
+  readonly #beatenFramesMax: number;
+  /** The beaten proofs in the log, including those that newer ones have displaced. */
+  #beatenFrames = 0;
 
-  constructor(log: SegmentedLog, evidencePerValidatorMax: number) {
+  constructor(log: SegmentedLog, limits: Pick<StoreLimits, "evidencePerValidatorMax" | "beatenProofsMax">) {
     this.#log = log;
-    this.#kept = new EvidenceSet(evidencePerValidatorMax);
+    this.#kept = new EvidenceSet(limits.evidencePerValidatorMax);
+    this.#beaten = new BeatenSet(limits.beatenProofsMax);
+    this.#beatenFramesMax = 2 * limits.beatenProofsMax;
     for (const { payload } of log.frames({ segment: log.start.segment, length: 0 })) {
-      const decoded = evidenceCodec.decode(payload);
-      if (!decoded.ok && decoded.reason === "unknownVersion") throw versionError("An entry of the evidence log");
-      if (!decoded.ok) throw corruptError(`The evidence log holds an entry that cannot be decoded (${decoded.reason}).`);
-      this.#kept.add(decoded.value);
+      if (payload[0] !== BEATEN_TAG) this.#kept.add(decodeEntry(evidenceCodec, payload));
+      else if (this.#beaten.add(decodeEntry(beatenProofCodec, payload.subarray(1)))) this.#beatenFrames++;
     }
   }
 
@@ -32,21 +46,35 @@ export class EvidenceLog {
     return this.#kept.all;
   }
 
-  /** Appends and syncs what is new. */
-  save(evidence: readonly Evidence[]): void {
-    const fresh = evidence.filter((value) => this.#kept.add(value));
-    if (fresh.length === 0) return;
-    this.#log.append(fresh.map((value) => [evidenceCodec.encode(value)]));
-    this.#log.sync();
+  /** True if so many beaten proofs were displaced that the log should be rewritten. */
+  get isFull(): boolean {
+    return this.#beatenFrames >= this.#beatenFramesMax;
   }
 
-  /** Appends and syncs all but `expired` in a new segment. The journal must record that start before `removeBefore` is called. */
-  writeWithout(expired: readonly Evidence[]): LogStart {
-    this.#kept.forget(expired);
+  beatenProof(epoch: Epoch, view: View): BeatenProof | undefined {
+    return this.#beaten.get(epoch, view);
+  }
+
+  /** Appends and syncs what is new. Returns whether anything was. */
+  save({ evidence, beaten = [] }: Pick<Durable, "evidence" | "beaten">): boolean {
+    const fresh = evidence.filter((value) => this.#kept.add(value));
+    const proofs = beaten.filter((proof) => this.#beaten.add(proof));
+    if (fresh.length + proofs.length === 0) return false;
+    this.#append(fresh, proofs);
+    return true;
+  }
+
+  /** Drops expired entries from memory, and returns their number. They stay on disk until `rewrite`. */
+  forget(isExpired: (epoch: Epoch) => boolean): number {
+    return this.#kept.forget(isExpired) + this.#beaten.forget(isExpired);
+  }
+
+  /** Appends and syncs all that is kept in a new segment. The journal must record that start before `removeBefore` is called. */
+  rewrite(): LogStart {
     this.#log.rotate();
     const start = this.#log.startAt(this.#log.end.segment);
-    if (this.all.length > 0) this.#log.append(this.all.map((value) => [evidenceCodec.encode(value)]));
-    this.#log.sync();
+    this.#beatenFrames = 0;
+    this.#append(this.all, this.#beaten.all);
     return start;
   }
 
@@ -57,19 +85,32 @@ export class EvidenceLog {
   close(): void {
     this.#log.close();
   }
+
+  #append(evidence: readonly Evidence[], proofs: readonly BeatenProof[]): void {
+    const frames = [
+      ...evidence.map((value) => [evidenceCodec.encode(value)]),
+      ...proofs.map((proof) => [Uint8Array.of(BEATEN_TAG), beatenProofCodec.encode(proof)]),
+    ];
+    if (frames.length > 0) this.#log.append(frames);
+    this.#log.sync();
+    this.#beatenFrames += proofs.length;
+  }
 }
 
-/** E33: the evidence of epochs that ended `keptMs` or more before the last final block. Block time counts, as it does for slashing (E21). */
-export function expiredEvidence(
-  store: Pick<Store, "evidence" | "boundary" | "blockAt" | "finalHeight">,
-  keptMs: number,
-): readonly Evidence[] {
-  const all = store.evidence();
-  const nowMs = all.length === 0 ? undefined : store.blockAt(store.finalHeight)?.header.timeMs;
-  return all.filter((evidence) => {
-    const endMs = store.boundary(offenceOf(evidence).epoch)?.closing.timeMs;
+function decodeEntry<Entry>(codec: Codec<Entry>, payload: Uint8Array): Entry {
+  const decoded = codec.decode(payload);
+  if (decoded.ok) return decoded.value;
+  if (decoded.reason === "unknownVersion") throw versionError("An entry of the evidence log");
+  throw corruptError(`The evidence log holds an entry that cannot be decoded (${decoded.reason}).`);
+}
+
+/** E33: selects the epochs that ended `keptMs` or more before the last final block. Block time counts, as it does for slashing (E21). */
+export function expiredEpochs(store: Pick<Store, "boundary" | "blockAt" | "finalHeight">, keptMs: number): (epoch: Epoch) => boolean {
+  const nowMs = store.blockAt(store.finalHeight)?.header.timeMs;
+  return (epoch) => {
+    const endMs = store.boundary(epoch)?.closing.timeMs;
     return endMs !== undefined && nowMs !== undefined && nowMs >= endMs + keptMs;
-  });
+  };
 }
 
 /** Decides which evidence is kept: no duplicates, and only the first few pieces against each validator. */
@@ -87,12 +128,14 @@ export class EvidenceSet {
     return [...this.#entries.values()];
   }
 
-  forget(expired: readonly Evidence[]): void {
-    const gone = new Set(expired);
-    const rest = this.all.filter((evidence) => !gone.has(evidence));
+  /** Returns the number of pieces that were dropped. */
+  forget(isExpired: (epoch: Epoch) => boolean): number {
+    const { all } = this;
+    const rest = all.filter((evidence) => !isExpired(offenceOf(evidence).epoch));
     this.#entries.clear();
     this.#counts.clear();
     for (const evidence of rest) this.add(evidence);
+    return all.length - rest.length;
   }
 
   /** Returns false for a duplicate, or if the validator's limit is reached. */

@@ -26,7 +26,9 @@ export function beginAnew(parts: StoreParts, history: AdoptedHistory, snapshots:
     const block = blockOf(snapshots.part(blockHash));
     if (block?.header.height !== first + index) throw invalidCall(`Block ${blockHash} is to begin the history and is not there.`);
     const { height, view } = block.header;
-    last = { entry: { height, blockHash, view, certificate }, block: blocks.append(blockHash, block) };
+    const entry = { height, blockHash, view, certificate };
+    parts.raiseFormatFor({ blocks: [{ blockHash, block }], finality: [entry] });
+    last = { entry, block: blocks.append(blockHash, block) };
     finality.append([last]);
   }
   if (last === undefined) throw invalidCall("A history begins with its last block at least.");

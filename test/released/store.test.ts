@@ -2,16 +2,17 @@
 
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import t, { type Test } from "tap";
 import { copyStore, restoreStore } from "../../storage/copying.ts";
 import { openFileStore } from "../../storage/file_store.ts";
+import { readIdentity } from "../../storage/files/identity_file.ts";
 import { createRealFiles } from "../../storage/files/real_files.ts";
 import { inspectStore } from "../../storage/inspection.ts";
 import { createMemoryStore } from "../../storage/memory_store.ts";
 import { nameOfBytes } from "../../storage/snapshots/snapshots.ts";
 import { Height } from "../../types/ids.ts";
-import { describeStore, IDENTITY, scriptedSaves, snapshotOf } from "../storage/fixtures.ts";
+import { beatenProofOf, describeStore, EMPTY, IDENTITY, scriptedSaves, snapshotOf } from "../storage/fixtures.ts";
 import { packedParts } from "../storage/pack_contents.ts";
 import { unpack } from "./archive.ts";
 
@@ -127,3 +128,27 @@ t.test("recovered: format 3: a chunk is damaged, the snapshot before serves", as
     repairs: [`Snapshot of height 8 was set aside: part ${OWN} is missing or damaged. The state is replayed from an earlier one.`],
   });
 });
+
+for (const archive of ["store_35ac78c.tar.br", "members_9268fa6b.tar.br"]) {
+  t.test(`E39: ${archive}: the store takes format 6 with its first beaten proof, and it and its backup open whole`, async (t) => {
+    const root = unpacked(t, archive);
+    const file = readdirSync(root, { recursive: true, encoding: "utf8" }).find((name) => name.endsWith("identity"));
+    const data = dirname(join(root, file as string));
+    const identity = readIdentity(createRealFiles(), data) ?? IDENTITY;
+    const store = await openFileStore({ directory: data, identity, acceptMissingCounter: true });
+    const { finalHeight } = store;
+    const before = describeStore(store, finalHeight);
+    t.equal(formatOf(data), "5");
+    const proof = beatenProofOf(9);
+    await store.save({ ...EMPTY, beaten: [proof] });
+    await store.close();
+    await copyStore(data, join(root, "new backup"));
+    await restoreStore(join(root, "new backup"), join(root, "restored"));
+    for (const directory of [data, join(root, "restored")]) {
+      const again = await openFileStore({ directory, identity });
+      t.same([formatOf(directory), again.beatenProof(proof.ballot.epoch, proof.ballot.view)], ["6", proof]);
+      t.equal(describeStore(again, finalHeight), before);
+      await again.close();
+    }
+  });
+}

@@ -6,10 +6,10 @@ import { openFileStore } from "../../storage/file_store.ts";
 import type { Store } from "../../storage/interface.ts";
 import { createMemoryStore } from "../../storage/memory_store.ts";
 import type { BoundaryProof } from "../../types/blocks/boundary.ts";
-import { Epoch, TimestampMs } from "../../types/ids.ts";
+import { Epoch, TimestampMs, View } from "../../types/ids.ts";
 import { type Evidence, offenceOf } from "../../types/votes/evidence.ts";
 import { boundaries } from "../conformance/epoch_samples.ts";
-import { blockOf, EMPTY, evidenceOf, IDENTITY, scriptedSaves, snapshotOf } from "./fixtures.ts";
+import { beatenProofOf, blockOf, EMPTY, evidenceOf, IDENTITY, scriptedSaves, snapshotOf } from "./fixtures.ts";
 
 const HEIGHTS = 6;
 const NOW_MS = blockOf(HEIGHTS).header.timeMs;
@@ -98,4 +98,20 @@ t.test("E35: pruneEvidence: a crash at every write, all evidence is there or jus
     }
     t.same([...outcomes].sort(), ["again: 1,2 in 1 file", "crashed: 0,1,0,2", "crashed: 1,2", "done: 1,2"], JSON.stringify(mode));
   }
+});
+
+t.test("E33, FF6: pruneEvidence: beaten proofs go with the evidence of their epoch; both stores", async (t) => {
+  const disk = new FaultyDisk();
+  const proofs = [0, 1, 2].map((epoch) => beatenProofOf(9, epoch));
+  const proofsIn = (store: Store) => proofs.map(({ ballot }) => store.beatenProof(ballot.epoch, View.of(9)));
+  for (const store of [createMemoryStore({ identity: IDENTITY }), await openFileStore(optionsOf(disk))]) {
+    await fill(store);
+    await store.save({ ...EMPTY, beaten: proofs });
+    t.equal(await store.pruneEvidence(500), 3);
+    t.same(proofsIn(store), [undefined, ...proofs.slice(1)]);
+    await store.close();
+  }
+  const again = await openFileStore(optionsOf(disk));
+  t.same(proofsIn(again), [undefined, ...proofs.slice(1)]);
+  await again.close();
 });

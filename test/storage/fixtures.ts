@@ -20,6 +20,7 @@ import {
   View,
 } from "../../types/ids.ts";
 import type { Opening } from "../../types/sealing/sealing.ts";
+import type { BeatenProof } from "../../types/votes/beaten_proof.ts";
 import type { Evidence } from "../../types/votes/evidence.ts";
 import { emptySafetyRecord, type SafetyRecord } from "../../types/votes/safety_record.ts";
 import { type Certificate, timeoutBallot, type VoteKind } from "../../types/votes/vote.ts";
@@ -243,4 +244,13 @@ function describeBlock(block: Block | undefined): string {
 
 function plain(_key: string, value: unknown): unknown {
   return value instanceof Uint8Array ? toHex(value) : value;
+}
+
+export function beatenProofOf(view: number, epoch = 0): BeatenProof {
+  const ballotOf = (fork: number) => ({ ...certificateOf("fastVote", 1, fork).ballot, epoch: Epoch.of(epoch), view: View.of(view) });
+  return {
+    ballot: ballotOf(0),
+    votes: [{ ballot: ballotOf(1), validator: ValidatorIndex.of(1), signature: bytesOf("vote", 96) }],
+    headers: [],
+  };
 }

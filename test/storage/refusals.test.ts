@@ -11,7 +11,7 @@ import type { StoreErrorCode } from "../../storage/errors.ts";
 import { openFileStore } from "../../storage/file_store.ts";
 import type { FileStoreOptions } from "../../storage/file_store_options.ts";
 import { createRealFiles } from "../../storage/files/real_files.ts";
-import { checksumIn, FRAME_TYPES, frameHeader, STORE_FORMAT } from "../../storage/logs/frame.ts";
+import { checksumIn, FAST_STORE_FORMAT, FRAME_TYPES, frameHeader, STORE_FORMAT } from "../../storage/logs/frame.ts";
 import { FrameScanner } from "../../storage/logs/frame_scanner.ts";
 import { createMemoryStore } from "../../storage/memory_store.ts";
 import { type ChainId, View } from "../../types/ids.ts";
@@ -250,7 +250,7 @@ t.test("R9: openFileStore: the counter file elsewhere counts another store of th
   await refused(t, { directory: data, counterFile }, "rolledBack", /counts 3 saves of another store of this key/);
 });
 
-for (const format of [1, 2, STORE_FORMAT + 1]) {
+for (const format of [1, 2, FAST_STORE_FORMAT + 1]) {
   t.test(`failure 3: openFileStore: the store has format ${format}, is refused until migrated`, async (t) => {
     const { data } = place(t);
     await use({ directory: data }, [0, 3]);
@@ -263,8 +263,8 @@ for (const format of [1, 2, STORE_FORMAT + 1]) {
       { directory: data },
       "unknownVersion",
       format > STORE_FORMAT
-        ? /of format 6, made by a later release, and this release reads formats 3, 4 and 5\..*start the release that made it\.$/
-        : /of format [12], made by an earlier release, and this release reads formats 3, 4 and 5\..*or migrate it as "Upgrading to a new release" in the manual says/,
+        ? /of format 7, made by a later release, and this release reads formats 3, 4, 5 and 6\..*start the release that made it\.$/
+        : /of format [12], made by an earlier release, and this release reads formats 3, 4, 5 and 6\..*or migrate it as "Upgrading to a new release" in the manual says/,
     );
   });
 }
