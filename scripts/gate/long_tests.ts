@@ -16,6 +16,7 @@ export const LONG_TESTS: readonly string[] = [
   "modules/margin/test/crash.test.ts",
   "modules/margin/test/model_comparison.test.ts",
   "modules/margin/test/testnet.test.ts",
+  "modules/fast_finality/test/commands.test.ts",
   "modules/lending/test/model.test.ts",
   "modules/hidden/test/users.test.ts",
   "modules/options/test/cluster.test.ts",

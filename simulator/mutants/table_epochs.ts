@@ -131,4 +131,14 @@ export const EPOCH_MUTANTS: readonly Mutant[] = [
     what: "A voter that has executed the plan accepts a member's request in a block that a slower voter must reject.",
     test: "modules/members/test/plan.test.ts",
   },
+  {
+    name: "fast-evidence-before-the-plan",
+    rule: "FF15",
+    class: "epochs",
+    file: "engine/replica/epochs/before_members.ts",
+    find: "?? chain.height + 1)",
+    replace: "?? 0)",
+    what: "A voter without fast finality accepts a block with a report that older releases cannot parse.",
+    test: "modules/fast_finality/test/reports.test.ts",
+  },
 ];
