@@ -1,4 +1,4 @@
-/** Verifies that a header is final: more than two thirds of the weight signed a commit certificate over it. The caller must know the
+/** Verifies that a header is final: a commit certificate or a fast certificate (FF3) is over that header. The caller must know the
  *  validator set, which follows from the genesis and thus from its hash, the chain id. Proofs of possession are not checked here, since
  *  every validator checks those of the genesis. */
 
@@ -27,7 +27,7 @@ export interface ChainTrust {
 
 export type { CertificateError };
 
-/** Decodes a header and its commit certificate, and returns the header if the certificate proves it final. */
+/** Decodes a header and its certificate, and returns the header if the certificate proves it final. */
 export function verifyHeader(
   shown: { readonly header: Uint8Array; readonly certificate: Uint8Array },
   trust: ChainTrust,

@@ -24,7 +24,7 @@ export type ChainEvent =
   | MarketChange
   /** Continues a book of known height. A node keeps these for its latest blocks only. */
   | DepthChange
-  /** An encoded header and its commit certificate, for `verify` of a light client. */
+  /** An encoded header and its commit or fast certificate, for `verify` of a light client. */
   | Streamed<"finality">
   /** The last event, for failures that a retry would not fix, such as a wrong address or password, or pruned blocks. */
   | { readonly type: "refused"; readonly failure: RpcFailure };
@@ -149,6 +149,7 @@ function queryOf({ types, account, market }: Omit<FollowEventsOptions, "baseUrl"
   if (types !== undefined) query.set("types", types.join());
   if (account !== undefined) query.set("account", account);
   if (market !== undefined) query.set("market", String(market));
+  if (types?.includes("finality") === true) query.set("fast", "1");
   return query.toString();
 }
 

@@ -80,15 +80,15 @@ export function createMarketRpc(get: Get): MarketRpc {
     book: (query, options) => get(pathOf(routes.bookRoute, query), bookOf, options),
     ticker: (query, options) => get(pathOf(routes.tickerRoute, query), routes.tickerRoute.response.read, options),
     candles: (query, options) => get(pathOf(routes.candlesRoute, { ...query, before: query.beforeMs }), candlesOf, options),
-    subaccount: ({ owner, number }, options) => get(pathOf(routes.subaccountRoute, { id: owner, number }), subaccountOf, options),
+    subaccount: ({ owner, number }, options) => get(pathOf(routes.subaccountRoute, { id: owner, number, fast: 1 }), subaccountOf, options),
     agent: (id, options) => get(pathOf(routes.agentRoute, { id }), routes.agentRoute.response.read, options),
     order: ({ owner, number, id }, options) => get(pathOf(routes.orderRoute, { id: owner, number, order: id }), orderStatusOf, options),
     fills: (query, options) => get(pathOf(routes.fillsRoute, { ...query, id: query.account }), fillsPageOf, options),
     latestFills: ({ market }, options) => get(pathOf(routes.latestFillsRoute, { market }), latestFillsOf, options),
     marketEvent: ({ height, index }, options) =>
-      get(pathOf(routes.marketEventRoute, { place: `${height}.${index}` }), marketProofOf, options),
-    receiptProof: (hash, options) => get(pathOf(routes.receiptProofRoute, { hash }), marketProofOf, options),
+      get(pathOf(routes.marketEventRoute, { place: `${height}.${index}`, fast: 1 }), marketProofOf, options),
+    receiptProof: (hash, options) => get(pathOf(routes.receiptProofRoute, { hash, fast: 1 }), marketProofOf, options),
     orderProof: ({ owner, number, id }, options) =>
-      get(pathOf(routes.orderProofRoute, { id: owner, number, order: id }), marketProofOf, options),
+      get(pathOf(routes.orderProofRoute, { id: owner, number, order: id, fast: 1 }), marketProofOf, options),
   };
 }

@@ -1,7 +1,9 @@
 /** Calls declared routes of one node. Every outcome is a value, and no request is sent twice (CL5). */
 
 import { type ArgumentsOf, type ResponseOf, type Route, urlOf } from "../types/rpc/route.ts";
+import { fast } from "../types/rpc/values.ts";
 import { type Answer, type Fetch, malformed, type RequestBody, refusalOf, request } from "./http.ts";
+import { objectOf } from "./json.ts";
 
 export interface RpcOptions {
   /** For example `http://127.0.0.1:8080`; a path in front of `/v1` is kept, and `user:password@` is sent as basic authentication. */
@@ -37,23 +39,46 @@ export function createRouteCaller(node: RpcOptions): CallRoute {
       return { ok: false, failure: refusalOf({ httpStatus: 400, json: { error } }) };
     }
     const { read = route.response.read as (json: unknown) => T | undefined } = options;
-    return callPath(node, urlOf(route, given), { ...options, read, otherResponses: route.otherResponses });
+    return callPath(node, urlOf(route, given), {
+      ...options,
+      read,
+      otherResponses: route.otherResponses,
+      isFastOwn: route.parameters?.fast !== fast,
+    });
   };
 }
 
 type PathCall<T> = RouteCallOptions<T> & {
   readonly read: (json: unknown) => T | undefined;
   readonly otherResponses?: Route["otherResponses"];
+  /** The route has a parameter `fast` with a meaning of its own, such as a field of a table's key. */
+  readonly isFastOwn?: boolean;
 };
+
+/** FF14: a gateway of an earlier release passes `fast=1` on, and then cannot read the certificate. It is asked without from then on. */
+const olderGateways = new WeakSet<RpcOptions>();
+/** Routes declare the parameter last. */
+const FAST = /[?&]fast=1$/;
+
+function hasUnreadCertificate(json: unknown): boolean {
+  const nodes = objectOf(objectOf(json)?.error)?.nodes;
+  return Array.isArray(nodes) && nodes.some((node: unknown) => objectOf(node)?.reason === "malformedCertificate");
+}
 
 /** A response with a status among `otherResponses` is read like a success, and is a refusal only if that fails. */
 export async function callPath<T>(node: RpcOptions, path: string, options: PathCall<T>): Promise<Answer<T>> {
   const { read, body, waitMs = 0, signal, otherResponses, bytesMax } = options;
   const fetchLike: Fetch = node.fetch ?? ((url, init) => fetch(url, init));
-  const url = `${node.baseUrl.replace(/\/+$/, "")}${path}`;
+  const withoutFast = options.isFastOwn === true ? path : path.replace(FAST, "");
+  const asked = olderGateways.has(node) ? withoutFast : path;
+  const url = `${node.baseUrl.replace(/\/+$/, "")}${asked}`;
   const answer = await request(fetchLike, { url, body, deadlineMs: node.deadlineMs + waitMs, signal, bytesMax });
   if (!answer.ok) return answer;
   const { httpStatus, json } = answer.value;
+  if (httpStatus === 502 && asked !== withoutFast && hasUnreadCertificate(json)) {
+    olderGateways.add(node);
+    return callPath(node, path, options);
+  }
   const isSuccess = httpStatus >= 200 && httpStatus < 300;
   const value = isSuccess || otherResponses?.[httpStatus] !== undefined ? read(json) : undefined;
   if (value !== undefined) return { ok: true, value };

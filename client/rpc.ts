@@ -79,7 +79,7 @@ export interface Rpc extends MarketRpc {
   status(options?: CallOptions): Promise<Answer<NodeStatus>>;
   /** Compare the chain id, which is the hash of the genesis, with the one that you trust. */
   genesis(options?: CallOptions): Promise<Answer<GenesisAnswer>>;
-  /** The encoded header and commit certificate of a final block, unverified. `createLightClient` verifies them. */
+  /** The encoded header and the commit or fast certificate of a final block, unverified. `createLightClient` verifies them. */
   certificate(height: Height, options?: CallOptions): Promise<Answer<CertifiedBlock>>;
   /** The encoded proofs of the ends of epochs, from this epoch on. `createLightClient` verifies them. */
   boundaries(from: Epoch, options?: CallOptions): Promise<Answer<readonly Uint8Array[]>>;
@@ -120,7 +120,7 @@ export function createRpc(options: RpcOptions): Rpc {
         return { ...status, nonces: handOutNonces(status.account, status.nonces, nonces) };
       };
       // A program without types may forget the asset. It must get an error, not the balance in asset 0.
-      return call(accountRoute, { id: account, asset: asset ?? Number.NaN }, { read, signal });
+      return call(accountRoute, { id: account, asset: asset ?? Number.NaN, fast: 1 }, { read, signal });
     },
     history: ({ account, before, count }, { signal } = {}) =>
       call(historyRoute, { id: account, before, count }, { read: historyPageOf, signal }),
@@ -130,7 +130,7 @@ export function createRpc(options: RpcOptions): Rpc {
     call,
     status: ({ signal } = {}) => call(statusRoute, {}, { read: nodeStatusOf, signal }),
     genesis: ({ signal } = {}) => call(genesisRoute, {}, { read: readGenesis, signal }),
-    certificate: (height, { signal } = {}) => call(certificateRoute, { height }, { read: certifiedBlockOf, signal }),
+    certificate: (height, { signal } = {}) => call(certificateRoute, { height, fast: 1 }, { read: certifiedBlockOf, signal }),
     boundaries: (from, { signal } = {}) => call(boundariesRoute, { from }, { read: (json) => boundaries.read(json)?.boundaries, signal }),
     blockTransactions: (height, { signal } = {}) => call(blockRoute, { heightOrHash: String(height) }, { read: transactionsOf, signal }),
     transactionBytes: (hash, { signal } = {}) =>

@@ -92,6 +92,8 @@ function onQuorum(machine: Machine, certificate: Certificate): void {
   const isCurrent = ballot.view === machine.view;
   if (isCurrent) machine.pacemaker.noteQuorum(machine.nowMs);
   machine.pacemaker.noteProgress(machine.nowMs);
+  if (ballot.view >= (machine.certificates.highestQuorum?.ballot.view ?? 0))
+    machine.pacemaker.noteHighestQuorum({ isFast: ballot.kind === "fastVote", nowMs: machine.nowMs });
   if (ballot.view >= machine.view) enterView(machine, { view: View.next(ballot.view), by: "QC", certificate });
   if (ballot.view <= finalViewOf(machine)) return;
   machine.pendingCommits.add(ballot.view);

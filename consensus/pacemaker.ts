@@ -16,6 +16,8 @@ export const RESEND_BACK_OFF_MAX = 8;
 /** The heartbeat interval doubles for each run of this many unfinalized blocks, up to the maximum below. */
 export const UNFINAL_HEIGHTS_PACED = EXECUTION_LAG_MAX;
 export const PACED_HEARTBEAT_MS_MAX = 60_000;
+/** FF14: an idle view proposes this long after the first of a run of fast blocks. That block is empty, so it gets a CC. */
+export const FAST_RUN_MS_MAX = 2_000;
 const PROPOSAL_DELTAS = 2;
 const VIEW_DELTAS = 3;
 
@@ -29,6 +31,8 @@ export interface Pacemaker {
   noteQuorum(nowMs: number): void;
   /** A block was certified or finalized: restarts the heartbeat and the resend interval. */
   noteProgress(nowMs: number): void;
+  /** The kind of a new highest QC. */
+  noteHighestQuorum(quorum: { readonly isFast: boolean; readonly nowMs: number }): void;
   /** Heights from the last final block to the highest certified one. */
   setUnfinal(heights: number): void;
   /** A vote or request was sent: the next resend waits a full interval. */
@@ -67,6 +71,7 @@ class Clockwork implements Pacemaker {
   #sentAtMs = 0;
   #workSinceMs: number | undefined;
   #unfinalHeights = 0;
+  #ordinaryDueMs = Number.POSITIVE_INFINITY;
   #isProposalDue = false;
   /** When the proposal was due or seen, whichever was first; fixed once it is seen. */
   #proposedAtMs: number | undefined;
@@ -110,6 +115,10 @@ class Clockwork implements Pacemaker {
     this.#resendRounds = 0;
   }
 
+  noteHighestQuorum({ isFast, nowMs }: Parameters<Pacemaker["noteHighestQuorum"]>[0]): void {
+    this.#ordinaryDueMs = isFast ? Math.min(this.#ordinaryDueMs, nowMs + FAST_RUN_MS_MAX) : Number.POSITIVE_INFINITY;
+  }
+
   setUnfinal(heights: number): void {
     this.#unfinalHeights = heights;
   }
@@ -129,7 +138,7 @@ class Clockwork implements Pacemaker {
     if (this.#proposedAtMs !== undefined) return this.#proposedAtMs;
     if (this.#isProposalDue) return this.enteredAtMs;
     const heartbeatAtMs = Math.max(this.enteredAtMs, this.#progressAtMs + pacedHeartbeatMs(this.#unfinalHeights, this.#config));
-    if (this.#workSinceMs === undefined) return heartbeatAtMs;
+    if (this.#workSinceMs === undefined) return Math.min(heartbeatAtMs, Math.max(this.enteredAtMs, this.#ordinaryDueMs));
     return Math.min(heartbeatAtMs, Math.max(this.enteredAtMs + this.#proposeDelayMs, this.#workSinceMs));
   }
 

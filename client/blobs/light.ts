@@ -54,7 +54,7 @@ export function createSamplingLightClient(options: LightClientOptions): Sampling
 export async function proveBlob({ call, light }: Source, number: number, signal?: AbortSignal): Promise<ProvenBlob> {
   if (!Number.isSafeInteger(number) || number < 1) return { ok: false, reason: "badInput" };
   const [table, key] = [blobs.tables.records, { number }];
-  const answer = await call(tableRoutesOf(blobs, table).prove, key, { signal });
+  const answer = await call(tableRoutesOf(blobs, table).prove, { ...key, fast: 1 }, { signal });
   if (!answer.ok) return { ok: false, reason: "unanswered", failure: answer.failure };
   const proven = await verifyEntry({ api: blobs, table, key }, answer.value, light);
   if (!proven.ok) return proven;

@@ -1,10 +1,10 @@
 /** The frame of the page: its name, the navigation, and the open panel. */
 
 import { useEffect, useRef } from "preact/hooks";
-import { Chaos } from "./chaos/chaos.tsx";
 import { EXPLORER_PAGES, Explorer } from "./explorer/explorer.tsx";
 import { Faucet } from "./faucet.tsx";
 import type { Feed } from "./feed/feed.ts";
+import { LazyPage } from "./lazy_panel.tsx";
 import { Icon } from "./look/icon.tsx";
 import { Overview } from "./overview/overview.tsx";
 import type { Panel } from "./panel.ts";
@@ -13,7 +13,12 @@ import { useStore } from "./store.ts";
 
 const OVERVIEW: Panel = { name: "Overview", pages: [""], show: (feed) => <Overview feed={feed} /> };
 const EXPLORER: Panel = { name: "Explorer", pages: EXPLORER_PAGES, show: (feed, at) => <Explorer feed={feed} route={at} /> };
-const CHAOS: Panel = { name: "Chaos", pages: ["chaos"], show: (feed) => <Chaos feed={feed} /> };
+const loadChaos = async () => ({ Page: (await import("./chaos/chaos.tsx")).Chaos });
+const CHAOS: Panel = {
+  name: "Chaos",
+  pages: ["chaos"],
+  show: (feed, at) => <LazyPage key="Chaos" load={loadChaos} feed={feed} route={at} />,
+};
 const FAUCET: Panel = { name: "Faucet", pages: ["faucet"], show: (feed, { name }) => <Faucet key={name} feed={feed} account={name} /> };
 
 export function App({ feed, panels }: { readonly feed: Feed; readonly panels: readonly Panel[] }) {

@@ -25,7 +25,7 @@ export function lazyPanel({ module, load, ...panel }: Omit<Panel, "show"> & { re
   };
 }
 
-function LazyPage({ load, feed, route }: Omit<PageProps, "node"> & { readonly load: Load }) {
+export function LazyPage({ load, feed, route }: Omit<PageProps, "node"> & { readonly load: Load }) {
   const [loaded, setLoaded] = useState<Awaited<ReturnType<Load>> | "failed" | undefined>(undefined);
   useEffect(() => void load().then(setLoaded, () => setLoaded("failed")), []);
   const node = feed.site.nodes[useStore(feed.state).viewpoint] ?? ".";

@@ -76,7 +76,7 @@ export function createTableClient(api: ModuleApi, table: TableApi, read: Read): 
     prove: async (key, options) =>
       checkInput(table.key, key) ??
       read<Exclude<ProofResult<Values | undefined>, Failure>>(options, async ({ call, light }, signal) => {
-        const answer = await call(routes.prove, key, { signal });
+        const answer = await call(routes.prove, { fast: 1, ...key }, { signal });
         return answer.ok ? verifyEntry({ api, table, key }, answer.value, light) : unanswered(answer.failure);
       }),
   };

@@ -138,7 +138,7 @@ function checkTotals(entries: readonly StatementEntry[], { head, totals }: { rea
 async function proveHead(session: Session, { account, asset, minHeight, signal }: StatementRequest): Promise<ProvenHead> {
   const key = { account, asset: asset.asset };
   const read = createRead(session, statements)({ minHeight, signal }, async ({ call, light }) => {
-    const answer = await call(tableRoutesOf(statements, TABLE).prove, key, { signal });
+    const answer = await call(tableRoutesOf(statements, TABLE).prove, { ...key, fast: 1 }, { signal });
     if (!answer.ok) return unanswered(answer.failure);
     const proven = await verifyEntry({ api: statements, table: TABLE, key }, answer.value, light);
     if (!proven.ok) return proven as Failure;

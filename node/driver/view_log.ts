@@ -3,8 +3,9 @@
 
 import type { FinalizedBlock, ReplicaInput } from "../../engine/replica/interface.ts";
 import { createBoundedMap } from "../../types/collections/bounded_map.ts";
-import type { Height, Moment, ValidatorIndex, View } from "../../types/ids.ts";
-import type { VoteKind } from "../../types/votes/vote.ts";
+import type { BlockHash, Height, Moment, ValidatorIndex, View } from "../../types/ids.ts";
+import { Signers } from "../../types/votes/validator_set.ts";
+import type { Certificate, SignedVote, VoteKind } from "../../types/votes/vote.ts";
 
 /** Times are milliseconds of the monotonic clock. */
 export interface ViewRecord {
@@ -16,10 +17,19 @@ export interface ViewRecord {
   readonly arrivals: Readonly<Record<VoteKind, Map<ValidatorIndex, number>>>;
   /** When complete certificates arrived from other nodes. */
   readonly certificates: Partial<Record<VoteKind, number>>;
+  /** Set with the first fast vote, keep or fast QC. */
+  fast?: FastRecord;
   /** Set once the view's block is final and executed here. */
   executed:
     | { readonly atMs: number; readonly transactionCount: number; readonly sealedCount: number; readonly isBuilt: boolean }
     | undefined;
+}
+
+interface FastRecord {
+  /** By validator: the block of the vote in `arrivals`. */
+  readonly blocks: Readonly<Record<"fastVote" | "keep", BlockHash[]>>;
+  /** Certificates of fast votes from other nodes, each with more signers than the one before. Only their weight tells an FC from a QC. */
+  readonly certificates: { readonly atMs: number; readonly signers: readonly number[] }[];
 }
 
 export interface ViewLog {
@@ -42,6 +52,7 @@ export interface ViewLog {
 const VIEWS_MAX = 4_096;
 /** A vote may name any view, so votes further ahead than this are ignored. */
 const AHEAD_MAX = 64;
+const FAST_CERTIFICATES_MAX = 4;
 
 export function createViewLog(): ViewLog {
   const views = createBoundedMap<View, ViewRecord>(VIEWS_MAX);
@@ -58,7 +69,7 @@ export function createViewLog(): ViewLog {
     if (led > 0 && view > led + AHEAD_MAX) return undefined;
     const made: ViewRecord = {
       ...{ view, startMs: nowMs, startWallMs: wallMs, proposal: undefined },
-      arrivals: { vote: new Map(), commit: new Map(), timeout: new Map() },
+      arrivals: { vote: new Map(), commit: new Map(), timeout: new Map(), fastVote: new Map(), keep: new Map() },
       certificates: {},
       executed: undefined,
     };
@@ -77,13 +88,11 @@ export function createViewLog(): ViewLog {
         viewAt.set(height, view);
         led = Math.max(led, view);
       } else if (input.type === "vote" || input.type === "signedVote") {
-        const { ballot, validator } = input.vote;
-        const arrivals = recordOf(ballot.view, moment)?.arrivals[ballot.kind];
-        if (arrivals !== undefined && !arrivals.has(validator)) arrivals.set(validator, moment.nowMs);
+        const record = recordOf(input.vote.ballot.view, moment);
+        if (record !== undefined) noteVote(record, input.vote, moment.nowMs);
       } else if (input.type === "certificate") {
-        const { kind, view } = input.certificate.ballot;
-        const certificates = recordOf(view, moment)?.certificates;
-        if (certificates !== undefined) certificates[kind] ??= moment.nowMs;
+        const record = recordOf(input.certificate.ballot.view, moment);
+        if (record !== undefined) noteCertificate(record, input.certificate, moment.nowMs);
       }
     },
     noteExecuted(blocks, nowMs) {
@@ -130,4 +139,25 @@ export function createViewLog(): ViewLog {
       return executedAtMs;
     },
   };
+}
+
+function noteVote(record: ViewRecord, { ballot: { kind, blockHash }, validator }: SignedVote, nowMs: number): void {
+  if (record.arrivals[kind].has(validator)) return;
+  record.arrivals[kind].set(validator, nowMs);
+  if (kind === "fastVote" || kind === "keep") fastRecordOf(record).blocks[kind][validator] = blockHash;
+}
+
+function noteCertificate(record: ViewRecord, certificate: Certificate, atMs: number): void {
+  const { kind } = certificate.ballot;
+  record.certificates[kind] ??= atMs;
+  if (kind !== "fastVote") return;
+  const { certificates } = fastRecordOf(record);
+  const signers = Signers.indices(certificate.signers);
+  if (signers.length > (certificates.at(-1)?.signers.length ?? 0)) certificates.push({ atMs, signers });
+  if (certificates.length > FAST_CERTIFICATES_MAX) certificates.shift();
+}
+
+function fastRecordOf(record: ViewRecord): FastRecord {
+  record.fast ??= { blocks: { fastVote: [], keep: [] }, certificates: [] };
+  return record.fast;
 }

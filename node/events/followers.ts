@@ -88,7 +88,7 @@ export function createFollowers(options: {
 
   function writeFor({ next, filter, format }: Subscription, executedHeight: Height): Write {
     const isShared = filter.account === undefined && filter.filters.length === 0 && filter.after?.height !== next;
-    const key = isShared ? `${format.name} ${next} ${executedHeight} ${filter.types}` : undefined;
+    const key = isShared ? `${format.name} ${next} ${executedHeight} ${filter.types} ${filter.fast}` : undefined;
     const known = key === undefined ? undefined : writes.get(key);
     if (known !== undefined) return known;
     const events: ChainEvent[] = [];

@@ -1,4 +1,4 @@
-/** Turns each executed height into events: its receipts, the events of modules, its commit certificate, then the block. They are made once from
+/** Turns each executed height into events: its receipts, the events of modules, its certificate, then the block. They are made once from
  *  the store and shared by all followers. */
 
 import type { TransactionReceipt } from "../../types/application.ts";
@@ -6,8 +6,8 @@ import { blockHeaderCodec } from "../../types/blocks/block.ts";
 import { toHex } from "../../types/bytes.ts";
 import { createBoundedMap } from "../../types/collections/bounded_map.ts";
 import type { AccountId, Height } from "../../types/ids.ts";
-import type { EventPosition } from "../../types/rpc/values.ts";
-import { certificateCodec } from "../../types/votes/vote.ts";
+import type { EventPosition, FastChoice } from "../../types/rpc/values.ts";
+import { type Certificate, certificateCodec } from "../../types/votes/vote.ts";
 import { accountsOf } from "../history/contents.ts";
 import { declarationsOf } from "../modules/declarations.ts";
 import type { HostedModule, TopicEvent } from "../modules/interface.ts";
@@ -25,7 +25,7 @@ export interface ChainEvent {
   readonly id?: string;
 }
 
-export interface EventFilter {
+export interface EventFilter extends FastChoice {
   readonly types: readonly string[];
   /** Keeps the receipts of transactions that the account sent or that name it, and the events of modules that concern it. Undefined: keeps all. */
   readonly account: AccountId | undefined;
@@ -36,13 +36,14 @@ export interface EventFilter {
 }
 
 export interface EventSource {
-  /** Undefined: not executed here yet, or no longer held. */
+  /** Undefined: not executed here yet, no longer held, or its `finality` event waits for a commit certificate (FF14). */
   eventsAt(height: Height, filter: EventFilter): readonly ChainEvent[] | undefined;
 }
 
 interface HeightEvents {
   readonly receipts: readonly ChainEvent[];
-  readonly finality: ChainEvent;
+  /** Undefined: no certificate of the wanted kind is stored yet. */
+  readonly finality: (choice: FastChoice) => readonly ChainEvent[] | undefined;
   readonly block: ChainEvent;
   /** Receipts by the accounts that they concern. Made on first use. */
   readonly byAccount: () => ReadonlyMap<AccountId, readonly ChainEvent[]>;
@@ -75,6 +76,8 @@ export function createEventSource(core: NodeCore, modules: readonly HostedModule
       const events = made(height);
       if (events === undefined) return undefined;
       const { types, account } = filter;
+      const finality = types.includes("finality") ? events.finality(filter) : NONE;
+      if (finality === undefined) return undefined;
       const isAfter = filter.after?.height === height;
       const receipts =
         isAfter || !types.includes("receipt") ? NONE : account === undefined ? events.receipts : (events.byAccount().get(account) ?? NONE);
@@ -84,7 +87,7 @@ export function createEventSource(core: NodeCore, modules: readonly HostedModule
       return [
         ...receipts,
         ...ofModules.sort((left, right) => left.index - right.index),
-        ...(types.includes("finality") ? [events.finality] : NONE),
+        ...finality,
         ...(types.includes("block") ? [events.block] : NONE),
       ];
     },
@@ -96,10 +99,27 @@ function isWanted({ height, index, fields, accounts }: ModuleEvent, { account, f
   return filters.every(([field, value]) => fields[field] === value) && (account === undefined || accounts.includes(account));
 }
 
+function finalityOf(core: NodeCore, { blockHash, block, finality }: StoredBlock): HeightEvents["finality"] {
+  const { height } = block.header;
+  const header = toHex(blockHeaderCodec.encode(block.header));
+  const eventsWith = (certificate: Certificate | undefined): readonly ChainEvent[] | undefined => {
+    if (certificate === undefined) return undefined;
+    const json = JSON.stringify({ height, blockHash, header, certificate: toHex(certificateCodec.encode(certificate)) });
+    return [{ type: "finality", height, json }];
+  };
+  const own = eventsWith(finality.certificate);
+  let committed = finality.certificate.ballot.kind === "commit" ? own : undefined;
+  return ({ fast }) => {
+    if (fast === 1) return own;
+    committed ??= eventsWith(core.commitCertificates.find(height));
+    return committed;
+  };
+}
+
 type ExecutedBlock = StoredBlock & { readonly operation: NonNullable<StoredBlock["operation"]> };
 
 function eventsOf(core: NodeCore, modules: readonly HostedModule[], stored: ExecutedBlock): HeightEvents {
-  const { block, operation, blockHash, finality } = stored;
+  const { block, operation, blockHash } = stored;
   const { height } = block.header;
   const contents = core.contents?.(stored);
   const event = (type: string, value: object): ChainEvent => ({ type, height, json: JSON.stringify(value) });
@@ -108,7 +128,6 @@ function eventsOf(core: NodeCore, modules: readonly HostedModule[], stored: Exec
     return event("receipt", { height, blockHash, index, sender, ...receipt, codeName: core.describeCode(receipt.code) });
   };
   const receipts = [...operation.receipts, ...operation.bundleReceipts].map(receiptEvent);
-  const proof = { header: toHex(blockHeaderCodec.encode(block.header)), certificate: toHex(certificateCodec.encode(finality.certificate)) };
   let byAccount: Map<AccountId, ChainEvent[]> | undefined;
   const ofModules = new Map<string, readonly ModuleEvent[]>();
   const moduleEvents = (type: string): readonly ModuleEvent[] => {
@@ -118,7 +137,7 @@ function eventsOf(core: NodeCore, modules: readonly HostedModule[], stored: Exec
   };
   return {
     receipts,
-    finality: event("finality", { height, blockHash, ...proof }),
+    finality: finalityOf(core, stored),
     block: event("block", summaryJson(stored, core)),
     ofModule(type) {
       const made = ofModules.get(type) ?? moduleEvents(type);

@@ -23,7 +23,7 @@ import { readStateFile, stateFailure, stateFileOf } from "../config/state_file.t
 import { switchesOf, withMembers, withSwitch } from "../config/switches.ts";
 import type { NodeModuleEntry } from "../modules/entry.ts";
 import { loadStates } from "../modules/entry.ts";
-import type { CertifiedState, ExecutionListener, LedgerReader } from "../modules/service.ts";
+import type { ExecutionListener, LedgerReader, ServiceContext } from "../modules/service.ts";
 import type { Logger } from "../operator/logger.ts";
 import { createCertifiedAccounts } from "../rpc/readers/certified_accounts.ts";
 import { loadBlsSuite } from "./bls_suite.ts";
@@ -34,7 +34,7 @@ export interface NodeApplication {
   /** Undefined where the application is no ledger. */
   readonly ledger: LedgerReader | undefined;
   /** The state that proofs are made against. Undefined until a header names one. */
-  readonly certified: () => CertifiedState | undefined;
+  readonly certified: ServiceContext["certified"];
   /** SP14: whether that state only advances if every block gets its own certificate. */
   readonly isCertifiedStale: () => boolean;
   /** Whether a result code says that a sealed transaction paid and had no content that could run. */
@@ -140,9 +140,14 @@ const FAILED_CONTENT: ReadonlySet<string> = new Set<TransactionCodeName>([
 ]);
 
 function ledgerApplication(ledger: Ledger): NodeApplication {
-  const certified = createCertifiedAccounts(() => ledger.query("frozenState"));
+  const certified = createCertifiedAccounts(
+    () => ledger.query("frozenState"),
+    () => ledger.query("fastFromHeight") !== undefined,
+  );
+  const watched = observed(ledger);
+  watched.listen({ onExecuted: ({ height }) => certified.noteExecuted(height, performance.now()) });
   return {
-    ...observed(ledger),
+    ...watched,
     ledger,
     certified: certified.encoded,
     isCertifiedStale: certified.isStale,

@@ -7,6 +7,7 @@ import type { Store } from "../../storage/interface.ts";
 import type { ExecutableBlock, ExecutionResult } from "../../types/application.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import type { ChainId, Height } from "../../types/ids.ts";
+import type { FastChoice } from "../../types/rpc/values.ts";
 import type { BlsSuite } from "../../types/suites.ts";
 import type { Logger } from "../operator/logger.ts";
 
@@ -16,7 +17,7 @@ export type LedgerReader = Omit<Ledger, "execute" | "restore" | "snapshot">;
 /** The newest state whose root a certified header names. Proofs for clients are made against it. */
 export interface CertifiedState {
   readonly frozen: FrozenAccounts;
-  /** The encoded header and its commit certificate. */
+  /** The encoded header and its certificate. */
   readonly header: Uint8Array;
   readonly certificate: Uint8Array;
 }
@@ -25,8 +26,9 @@ export interface ServiceContext {
   readonly genesis: Genesis;
   readonly chainId: ChainId;
   readonly ledger: LedgerReader;
-  /** Undefined until a header names a state that this process has executed. */
-  readonly certified: () => CertifiedState | undefined;
+  /** Undefined until a header names a state that this process has executed. FF14: pass the input of a route with the parameter `fast`;
+   *  without it, this is the newest state under a commit certificate. */
+  readonly certified: (choice?: FastChoice) => CertifiedState | undefined;
   /** For a module with a `legacy` placement: its activation in the node's configuration, if any. */
   readonly configured: Activation | undefined;
   readonly dataDirectory: string;

@@ -44,6 +44,8 @@ const OPENINGS_OVERHEAD_BYTES = 32;
 /** The size of the cache of final headers. Peers that catch up below one distant certificate request the same headers for range after
  *  range. */
 const HEADERS_CACHED_MAX = 2 * RANGE_HEADERS_MAX;
+/** The heights below an FC that are searched for a CC. */
+const COMMIT_SEARCH_MAX = 64;
 const NOTHING: SyncResponse = { type: "finalBlocks", blocks: [], openings: [], trailingHeaders: [], commitCertificate: undefined };
 
 interface ReadRange {
@@ -98,7 +100,8 @@ export function createSlicedSyncServer(options: SyncServerOptions): (request: Sy
       if (bytes > answerBytesMax) break;
       range.blocks.push(block);
       range.openings.push(openings);
-      range.certificates.push(entry.certificate);
+      // The release that requests ranges knows no FC.
+      if (entry.certificate.ballot.kind === "commit") range.certificates.push(entry.certificate);
       if (range.blocks.length % SLICE === 0) yield;
     }
     return range;
@@ -144,7 +147,16 @@ export function createSlicedSyncServer(options: SyncServerOptions): (request: Sy
       if (isWithin) low = middle + 1;
       else high = middle - 1;
     }
-    return best;
+    return best?.ballot.kind === "fastVote" ? (commitBelow(best, fromHeight) ?? best) : best;
+  }
+
+  /** FF14: the requester stores one certificate for the whole page, and some of its clients take only CCs. */
+  function commitBelow({ ballot }: Certificate, fromHeight: Height): Certificate | undefined {
+    for (let height = ballot.height - 1; height >= Math.max(fromHeight, ballot.height - COMMIT_SEARCH_MAX); height--) {
+      const certificate = store.finality(Height.of(height))?.certificate;
+      if (certificate?.ballot.kind === "commit") return certificate;
+    }
+    return undefined;
   }
 
   /** Final headers are cached by height. `child` is the next header, if known. */

@@ -13,6 +13,7 @@ import type { Genesis, GenesisAsset } from "../../types/genesis.ts";
 import type { AccountId, BlockHash, ChainId, Height, TransactionHash } from "../../types/ids.ts";
 import type { accountRoute } from "../../types/rpc/chain.ts";
 import type { ResponseOf } from "../../types/rpc/route.ts";
+import type { FastChoice } from "../../types/rpc/values.ts";
 import type { PeerKey } from "../../types/sender.ts";
 import type { BuiltBlockTotals } from "../builder/built_blocks.ts";
 import type { BuilderCore } from "../builder/interface.ts";
@@ -25,6 +26,7 @@ import type { EpochsCore } from "../machine/epochs.ts";
 import type { MeterReadings } from "../machine/meters.ts";
 import type { UnreachableValidator } from "../network/validator_links.ts";
 import type { BlockSummary } from "./readers/block_summaries.ts";
+import type { CommitCertificates } from "./readers/commit_certificates.ts";
 import type { DiskUsage } from "./readers/disk_usage.ts";
 import type { HistogramSnapshot } from "./readers/histogram.ts";
 import type { SealedProgress } from "./readers/sealed_progress.ts";
@@ -87,6 +89,9 @@ export interface NodeCore {
   readonly proofs: Proofs;
   /** SP14: the newest final blocks may be missing here, unless `proofs.whenStored` was awaited. */
   blockAt(height: Height): StoredBlock | undefined;
+  readonly commitCertificates: CommitCertificates;
+  /** FF15: 0 means from genesis. Undefined while fast finality is off. */
+  readonly fastFromHeight: Height | undefined;
   /** Y4: the cached summary of a recent block; undefined: read it with `blockAt`. */
   recentSummary(height: Height): BlockSummary | undefined;
   heightOf(hash: BlockHash): Height | undefined;
@@ -94,7 +99,7 @@ export interface NodeCore {
   viewsOf(height: Height): readonly ViewRecord[] | undefined;
   readonly views: Pick<ViewLog, "latestFrom" | "executedAtMs" | "transactionCount" | "sealedCount">;
   /** Undefined where the application has no accounts. */
-  account(query: { readonly account: AccountId; readonly asset: number }): AccountResponse | undefined;
+  account(query: { readonly account: AccountId; readonly asset: number }, choice?: FastChoice): AccountResponse | undefined;
   /** Up to `count` assets by ascending number, from the number `from` on. Undefined where the application has none. */
   assets(page: { readonly from: number; readonly count: number }): readonly GenesisAsset[] | undefined;
   /** Undefined on a chain whose validator set cannot change. */

@@ -27,6 +27,7 @@ import { currentValidators, peerOfValidator, unreachableValidators } from "../ne
 import type { NodeCore, StoredBlock, TransactionStatus, UsageCore } from "./core.ts";
 import { accountResponseOf } from "./readers/account_response.ts";
 import type { RecentSummaries } from "./readers/block_summaries.ts";
+import { COMMIT_WAIT_LIMITS, createCommitCertificates } from "./readers/commit_certificates.ts";
 import { readDiskUsage, watchDiskUsage } from "./readers/disk_usage.ts";
 import { createLanePositions } from "./readers/lane_positions.ts";
 import type { SealedProgress } from "./readers/sealed_progress.ts";
@@ -79,11 +80,11 @@ export function createNodeCore(parts: NodeParts): NodeCore {
     views: parts.views,
     viewsOf: (height) => parts.views.viewsOf(height),
     stateSync: parts.stateSync,
-    proofs: parts.unproven,
-    blockAt: (height) => blockAt(store, height),
-    recentSummary: parts.summaries.at,
-    heightOf: (hash) => store.heightOf(hash),
-    account: (query) => accountOf(parts, query),
+    ...storeReadersOf(parts),
+    get fastFromHeight() {
+      return application.application.query("fastFromHeight");
+    },
+    account: (...request) => accountOf(parts, ...request),
     assets: (page) => application.ledger?.query("assets", page),
     get epochs() {
       const epochs = unlessFixed(parts.epochs);
@@ -132,6 +133,17 @@ export function createNodeCore(parts: NodeParts): NodeCore {
   };
 }
 
+function storeReadersOf({ store, unproven: proofs, summaries }: NodeParts) {
+  const certificateAt = (height: Height) => store.finality(height)?.certificate;
+  return {
+    proofs,
+    blockAt: (height) => blockAt(store, height),
+    commitCertificates: createCommitCertificates({ ...COMMIT_WAIT_LIMITS, certificateAt, proofs }),
+    recentSummary: summaries.at,
+    heightOf: (hash) => store.heightOf(hash),
+  } satisfies Partial<NodeCore>;
+}
+
 /** The status of a transaction that the store does not have. */
 function unstoredStatus(parts: NodeParts, hash: TransactionHash): TransactionStatus {
   const { sealed, replica, tracker } = parts;
@@ -155,9 +167,14 @@ function unprovenStatus({ unproven, store }: NodeParts, hash: TransactionHash): 
   return { status: "final", height: header.height, index, place, blockHash, code: receipt.code, operationCodes: receipt.operationCodes };
 }
 
-function accountOf({ application, replica }: NodeParts, query: Parameters<NodeCore["account"]>[0]): ReturnType<NodeCore["account"]> {
+function accountOf(
+  { application, replica }: NodeParts,
+  ...[query, choice]: Parameters<NodeCore["account"]>
+): ReturnType<NodeCore["account"]> {
   const { ledger, certified } = application;
-  return ledger && accountResponseOf(query, { ledger, certified: certified(), waitingNonces: replica.waitingNoncesOf(query.account) });
+  return (
+    ledger && accountResponseOf(query, { ledger, certified: certified(choice), waitingNonces: replica.waitingNoncesOf(query.account) })
+  );
 }
 
 function usageOf({ meters, dataDirectory, store, application, fileKinds }: NodeParts): UsageCore {

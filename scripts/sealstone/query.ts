@@ -32,6 +32,7 @@ export function addQuery(program: Command): void {
     .option("--asset <number>", "for account: the asset (default: the fee asset)")
     .option("--count <transactions>", "for history: the number of entries (default: 50)")
     .option("--before <cursor>", "for history: continue from the `next` of an earlier page")
+    .option("--fast", "for certificate: show a fast certificate, rather than the next commit certificate")
     .addOption(nodeOption())
     .action(async (subject: string, name: string | undefined, options: QueryOptions) => {
       const { json } = options;
@@ -39,7 +40,8 @@ export function addQuery(program: Command): void {
       if (subject === "history") return printResult(await history(name, options), { json });
       const kind = SUBJECTS[subject];
       if (kind?.needs !== undefined && name === undefined) throw new CommandFailure("usage", `query ${subject} needs ${kind.needs}`);
-      const response = await fetchJson(options, kind?.path(encodeURIComponent(name ?? "")) ?? "");
+      const path = kind?.path(encodeURIComponent(name ?? "")) ?? "";
+      const response = await fetchJson(options, options.fast === true ? `${path}?fast=1` : path);
       printResult(response, { json, text: subject === "status" ? describeStatus(response) : undefined });
     });
 }
@@ -48,6 +50,7 @@ interface QueryOptions extends NodeChoice, JsonChoice {
   readonly asset?: string;
   readonly count?: string;
   readonly before?: string;
+  readonly fast?: boolean;
 }
 
 function accountNamed(name: string | undefined, subject: string): AccountId {

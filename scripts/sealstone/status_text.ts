@@ -11,6 +11,7 @@ const statusSchema = select(statusRoute.response, [
   "validator",
   "validators",
   "height",
+  "fastFromHeight?",
   "isCatchingUp",
   "hasStoppedSigning",
   "hasDiverged",
@@ -23,7 +24,7 @@ const statusSchema = select(statusRoute.response, [
 export function describeStatus(json: unknown): string | undefined {
   const status = statusSchema.read(json);
   if (status === undefined) return undefined;
-  const { validator, validators, peers, sealing } = status;
+  const { validator, validators, peers, sealing, fastFromHeight } = status;
   const connected = peers.filter((peer) => peer.validator !== undefined).length;
   const rowIf = (name: string, text: string | null): string[][] => (text === null ? [] : [[name, text]]);
   return formatTable([
@@ -36,6 +37,10 @@ export function describeStatus(json: unknown): string | undefined {
     ],
     ["Mempool", `${status.pool.transactions} transactions`],
     ["Sealing", sealing === null ? "off" : sealing.phase === "live" ? "on" : sealing.detail],
+    ...rowIf(
+      "Finality",
+      fastFromHeight === undefined ? null : `fast, from ${fastFromHeight === 0 ? "genesis" : `height ${fastFromHeight}`}`,
+    ),
     ...rowIf("Waiting", status.whyNotFinal),
     ...rowIf("Links", status.whyNotLinked),
     ...status.unreachable.map((peer) => ["Unreachable", `validator ${peer.validator ?? "of the next set"}: ${peer.reason}`]),

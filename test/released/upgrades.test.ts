@@ -18,6 +18,7 @@ import { encodeMarketOperation } from "../../types/markets/market_operation.ts";
 import { MODULES } from "../support/modules.ts";
 import { runSealstone } from "../support/run_sealstone.ts";
 import { loadReleasedSdk } from "./client_9268fa6b.ts";
+import { verifyFastChain } from "./fast_finality.ts";
 import { joinUpgradedChain, jsonOf, type LocalNode, said, startLocal, until } from "./local_nodes.ts";
 import { FEE_ASSET, moveToFreePorts, openRelease } from "./released_network.ts";
 
@@ -30,6 +31,7 @@ const [NAMES_PLAN, BUILT_IN] = textsOf("json");
 const [MARKETS_PLAN, MEMBERS_PLAN, BUILDERS_PLAN] = JSON.parse(BUILT_IN).map((module) =>
   JSON.stringify({ name: module.name, modules: [module] }),
 );
+const FAST_PLAN = JSON.stringify({ name: "fast", modules: [{ name: "fastFinality", version: 1 }] });
 const [SIGNING, SUBMITTING] = textsOf("sh").map((block) => block.replaceAll("npx ", "").trim().split("\n"));
 /** Enough blocks to sign and submit, also on the one chain that makes a block every 10 ms. */
 const leadOf = (heartbeatMs: number): number => (heartbeatMs < 1_000 ? 400 : 24);
@@ -167,13 +169,13 @@ async function upgradeAndVerify(t: Test, directory: string): Promise<Network> {
   return network;
 }
 
-async function replaceValidator(t: Test, network: Network): Promise<void> {
+async function replaceValidator(t: Test, network: Network): Promise<LocalNode> {
   const { directory, nodes, node, chainId, venue } = network;
   t.hasStrict(await jsonOf(node, "members"), { error: { code: "notFound" } });
   await upgrade(t, network, MEMBERS_PLAN.replace(/"epochMsMin":\d+/, '"epochMsMin":1000'));
   await t.rejects(upgrade(t, network, BUILDERS_PLAN), /planWouldBeDropped: builders is active already/);
   const listed = (await run(network, "sealstone module list")).modules.map(({ name }) => name);
-  t.same(listed.sort(), ["builders", "markets", "members", "names"]);
+  t.same(listed.sort(), ["builders", "fastFinality", "markets", "members", "names"]);
   const payer = today.createTrader({ ...PATIENT, rpc: nodes[1].rpc, chainId, account: venue });
   const pay = (to: string, amount: bigint) => today.transfer({ to, asset: FEE_ASSET, amount });
   const owner = (await node.rpc.genesis()).value.genesis.validators[0].ed25519PublicKey;
@@ -197,10 +199,22 @@ async function replaceValidator(t: Test, network: Network): Promise<void> {
     "the second set proves a balance",
     async () => (await light.balance({ account: owner, asset: FEE_ASSET })).header?.epoch === 1,
   );
+  return successor;
 }
 
-t.test("UP6, UP9, UP10, E45: the recorded network of release 35ac78c gets markets, an application and members", async (t) =>
-  replaceValidator(t, await upgradeAndVerify(t, (await openRelease(t)).directory)),
+t.test(
+  "UP6, UP9, UP10, E45: the recorded network of release 35ac78c gets markets, an application, fast finality and members",
+  async (t) => {
+    const network = await upgradeAndVerify(t, (await openRelease(t)).directory);
+    t.equal((await jsonOf(network.node, "status")).fastFromHeight, undefined);
+    await upgrade(t, network, FAST_PLAN);
+    t.equal((await jsonOf(network.node, "status")).fastFromHeight, (await jsonOf(network.node, "modules")).lastPlan.height);
+    // The successor has caught up, and clients must follow a change of epoch to believe it.
+    const changed = { ...network, node: await replaceValidator(t, network), epoch: 1 };
+    await t.test("FF14: today's SDK verifies FCs", (t) => verifyFastChain(t, today, changed));
+    const skip = !released && "the commit is not in this checkout";
+    await t.test("FF14: the SDK of 9268fa6b verifies CCs", { skip }, (t) => verifyFastChain(t, released, changed));
+  },
 );
 
 for (const name of ["network-35ac78c", "network-9268fa6b", "snapshot-9268fa6b"]) {

@@ -5,6 +5,7 @@ import { bytesEqual } from "../bytes.ts";
 import { type Codec, defineCodec, hashFromBytes, hashToBytes, ssz } from "../codec.ts";
 import type { ChainId } from "../ids.ts";
 import { tableProofCodec } from "../modules/table_proof.ts";
+import { isFastKind } from "../votes/fast_finality.ts";
 import { type ValidatorSet, validatorSetCodec } from "../votes/validator_set.ts";
 import { type Certificate, certificateFromSsz, certificateToSsz, certificateType } from "../votes/vote.ts";
 import { PACKET_BYTES_MAX } from "./packet.ts";
@@ -96,6 +97,8 @@ export const evidenceCodec: Codec<Evidence> = defineCodec({
       const headers = shown.headers.map((bytes) => blockHeaderCodec.decode(bytes)).flatMap((header) => (header.ok ? [header.value] : []));
       const certificate = certificateFromSsz(shown.certificate);
       if (set === undefined || certificate === undefined || headers.length === 0 || headers.length < shown.headers.length) return undefined;
+      // FF14: earlier releases cannot decode these kinds, and an operation must have one result in all.
+      if (isFastKind(certificate.ballot.kind)) return undefined;
       if (decoded.ok && set.epoch === finalities[0]?.set.epoch) return undefined;
       finalities.push({ set, headers, certificate });
     }

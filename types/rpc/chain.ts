@@ -15,6 +15,7 @@ import {
   documentedAs,
   encodedCertificate,
   encodedHeader,
+  fast,
   HEIGHT_MAX,
   height,
   lane,
@@ -143,6 +144,7 @@ export const certificateRoute = defineRoute({
         error: (text) => `${quoted(text)} is no height`,
       },
     ),
+    fast,
   },
   advice: "give a decimal height",
   response: t.object({
@@ -193,6 +195,7 @@ export const accountRoute = defineRoute({
   parameters: {
     id: accountParameter(ACCOUNT),
     asset: parameter(t.u32.describe("the number of the asset"), { default: 0, error: ACCOUNT }),
+    fast,
   },
   advice: "for example /v1/accounts/<key>?asset=0",
   response: t

@@ -7,7 +7,7 @@ import { declarationSchema } from "../modules/declaration_json.ts";
 import { LEGACY_ID_MAX, MODULE_ID_MAX, PLAN_MODULES_MAX } from "../modules/limits.ts";
 import { type Infer, t } from "../schema/index.ts";
 import { defineRoute, parameter } from "./route.ts";
-import { HEIGHT_MAX } from "./values.ts";
+import { fast, HEIGHT_MAX } from "./values.ts";
 
 export const PAGE_COUNT_MAX = 100;
 /** In front of the name of an indexed field, which could otherwise be taken for `count` or `height`. */
@@ -76,6 +76,9 @@ export const planCheckRoute = defineRoute({
   errors: { tooLarge: "the body exceeds its limit", notFound: "the chain's application is no ledger" },
 });
 
+/** FF14: a field of the key that is named `fast` keeps its parameter, so such a table is proven by commit certificates only. */
+export const takesFast = (table: TableApi): boolean => !Object.hasOwn(table.key.fields, "fast");
+
 export function tableRoutesOf({ name }: Pick<ModuleApi, "name">, table: TableApi) {
   const path = `/v1/modules/${name}/tables/${table.name}`;
   const common = { method: "GET", errors: inactive } as const;
@@ -101,6 +104,7 @@ export function tableRoutesOf({ name }: Pick<ModuleApi, "name">, table: TableApi
     }),
     prove: defineRoute({
       ...byKey,
+      parameters: takesFast(table) ? { ...table.key.fields, fast } : table.key.fields,
       path: `${path}/proof`,
       summary: `One entry of ${name}.${table.name} in a recent certified state, with its proof`,
       errors: { ...inactive, notCertified: "no certified state has the module yet" },

@@ -33,6 +33,15 @@ export const timestamp = documentedAs(t.integer<TimestampMs>(), { type: "number"
 
 export const encodedHeader = t.hex(ENCODING_BYTES_MAX).describe("encoded block header");
 export const encodedCertificate = t.hex(ENCODING_BYTES_MAX).describe("encoded commit certificate over that header");
+/** FF14: the parameter `fast` of the routes that can show a fast certificate. */
+export const fast = parameter(t.integer(0, 1).describe("1: a fast certificate may stand in for the commit certificate"), {
+  isOptional: true,
+  error: "fast must be 0 or 1",
+});
+/** The input of such a route. */
+export interface FastChoice {
+  readonly fast?: number | undefined;
+}
 /** A proof against the state root in a header, and the certificate that makes the header final. */
 export const certifiedProof = t.object({ proof: t.hex(PROOF_BYTES_MAX), header: encodedHeader, certificate: encodedCertificate });
 

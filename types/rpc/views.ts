@@ -14,11 +14,14 @@ const view = {
   view: count,
   startMs: t.number,
   proposal: t.nullable(t.object({ leader: validator, height, atMs: t.number })),
-  votesMs: arrivals,
+  votesMs: arrivals.describe("by validator index, fast votes included"),
   commitVotesMs: arrivals,
   timeoutsMs: arrivals,
   certifiedMs: t.nullable(t.number).describe("when it had the votes of a quorum"),
-  finalMs: t.nullable(t.number).describe("when it had the commit votes of a quorum"),
+  finalMs: t.nullable(t.number).describe("when it had the commit votes of a quorum, or a fast certificate"),
+  keepsMs: t.optional(arrivals).describe("the first keep of each validator; only in a view with a fast block"),
+  keptMs: t.optional(t.number).describe("when it had a kept certificate"),
+  fastFinalMs: t.optional(t.number).describe("when it had a fast certificate"),
   executed: t
     .nullable(t.object({ atMs: t.number, transactionCount: count, sealedCount: count, isBuilt: t.bool.describe("by a builder") }))
     .describe("null: its block is not final, or not executed here"),

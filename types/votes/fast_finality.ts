@@ -18,7 +18,13 @@ export interface Thresholds {
   readonly fast: number;
 }
 
-export function thresholdsOf({ set, totalWeight }: ValidatorSetContext): Thresholds {
+/** The part of a `ValidatorSetContext` that thresholds depend on. */
+interface Weights {
+  readonly set: { readonly validators: readonly { readonly weight: number }[] };
+  readonly totalWeight: number;
+}
+
+export function thresholdsOf({ set, totalWeight }: Weights): Thresholds {
   const faulty = Math.floor((totalWeight - 1) / 3);
   const smallest = set.validators.reduce((least, { weight }) => Math.min(least, weight), totalWeight);
   const slack = Math.min(faulty, smallest + (totalWeight % 3 === 0 ? 1 : 0));

@@ -9,8 +9,10 @@ import { evidenceBytesOf, evidenceCodec, type Finality } from "../../../types/br
 import { EVIDENCE_BYTES_MAX, LINKED_HEADERS_MAX } from "../../../types/bridges/terms.ts";
 import { Height, type TransactionHash } from "../../../types/ids.ts";
 import { decodeLongOperation } from "../../../types/modules/long_operation.ts";
+import { certificateRoute } from "../../../types/rpc/chain.ts";
 import { signedTransactionCodec } from "../../../types/transactions/transaction.ts";
 import { type Certificate, certificateCodec } from "../../../types/votes/vote.ts";
+import { certifiedBlockOf } from "../../answers.ts";
 import { findCertificateError } from "../../certified_header.ts";
 import { ClientError, orThrow } from "../../modules/errors.ts";
 import { fail } from "../../modules/failures.ts";
@@ -136,11 +138,11 @@ async function finalityOf(direction: Direction, first: Certified): Promise<Final
   throw refusal("forkUnproven", `This end has accepted a header that conflicts with the peer's block ${first.header.height}. ${advice}`);
 }
 
-/** What the node shows, unverified. Undefined: it has no such block yet. */
+/** What the node shows, unverified. Undefined: it has no such block yet. FF14: evidence needs a CC, for which the node may wait. */
 function certifiedAt({ source, signal }: Direction, height: number): Promise<Certified | "pruned" | undefined> {
   return source.client.read<Certified | "pruned" | undefined>(
     async (rpc) => {
-      const answer = await rpc.certificate(Height.of(height), { signal });
+      const answer = await rpc.call(certificateRoute, { height: Height.of(height) }, { read: certifiedBlockOf, signal });
       if (!answer.ok) {
         const code = answer.failure.type === "refused" ? answer.failure.code : undefined;
         if (code === "pruned") return { ok: true, value: code };
@@ -148,6 +150,7 @@ function certifiedAt({ source, signal }: Direction, height: number): Promise<Cer
       }
       const [header, certificate] = [blockHeaderCodec.decode(answer.value.header), certificateCodec.decode(answer.value.certificate)];
       if (!header.ok || !certificate.ok || header.value.height !== height) return fail("malformedHeader");
+      if (certificate.value.ballot.kind !== "commit") return fail("notCommit");
       return { ok: true, value: { header: header.value, certificate: certificate.value } };
     },
     { signal },

@@ -102,6 +102,8 @@ export function fetchRelay(
       const { header: headerBytes, certificate: certificateBytes, ...proofs } = answer.value;
       const [decoded, certificate] = [blockHeaderCodec.decode(headerBytes), certificateCodec.decode(certificateBytes)];
       if (!decoded.ok || !certificate.ok) return fail("malformedHeader");
+      // FF14: the light client would take a fast certificate, but the other end does not.
+      if (certificate.value.ballot.kind !== "commit") return fail("notCommit");
       const header = decoded.value;
       const source = recordOf(bridge, header.executedRoot, proofs.record);
       if (source === undefined) return fail("wrongRoot");

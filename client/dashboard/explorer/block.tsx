@@ -2,22 +2,26 @@
 
 import { useState } from "preact/hooks";
 import type { Height } from "../../../types/ids.ts";
+import { certificateRoute } from "../../../types/rpc/chain.ts";
+import { type Infer, select } from "../../../types/schema/index.ts";
 import { useProof } from "../proof/prove.ts";
 import type { Checked } from "../proof/questions.ts";
 import { asShown, Seal } from "../proof/seal.tsx";
 import type { Units } from "../units.ts";
-import { dateText, numberText, shortHash } from "../words.ts";
+import { countOf, dateText, numberText, shortHash } from "../words.ts";
 import { blockOf, type ShownBlock } from "./answers.ts";
 import { Facts, Nothing } from "./facts.tsx";
 import { resultText } from "./reasons.ts";
 import { useAnswer } from "./use_answer.ts";
 
 const ROWS_FIRST = 50;
+const certified = select(certificateRoute.response, [{ certificate: ["signers", { ballot: ["kind", "height"] }] }]);
 
 export function BlockPage({ node, name, units }: { readonly node: string; readonly name: string; readonly units: Units }) {
   const block = useAnswer(`${node}/v1/blocks/${encodeURIComponent(name)}`, blockOf);
   const question = block ? ({ type: "block", height: block.height as Height } as const) : undefined;
   const proof = useProof<"block">(node, question, `${block?.height}`);
+  const finality = useAnswer(block ? `${node}/v1/certificates/${block.height}?fast=1` : undefined, certified.read);
   if (!block) return <Nothing answer={block} what={`final block ${name.slice(0, 64)}`} />;
   const { height, hash, parentHash, timeMs, proposer, view, builder, paid, transactionCount, sealedCount } = block;
   return (
@@ -34,6 +38,7 @@ export function BlockPage({ node, name, units }: { readonly node: string; readon
         facts={[
           ["Time", dateText(timeMs)],
           ["Proposed by", `v${proposer}, in view ${numberText(view)}`],
+          ["Final by", finality ? certificateText(finality, height) : "…"],
           ["Built by", builder === undefined ? "its proposer" : <a href={`#/account/${builder}`}>{shortHash(builder)}</a>],
           ...(builder === undefined ? [] : [["Paid to the proposer", units.amountText(units.feeAsset, paid)] as const]),
           ["Transactions", `${numberText(transactionCount)}, ${numberText(sealedCount)} of them sealed`],
@@ -49,6 +54,12 @@ export function BlockPage({ node, name, units }: { readonly node: string; readon
       <Results block={block} />
     </section>
   );
+}
+
+function certificateText({ certificate: { ballot, signers } }: Infer<typeof certified>, height: number): string {
+  const name = `${ballot.kind === "fastVote" ? "fast" : "commit"} certificate`;
+  const whose = ballot.height === height ? `its ${name}` : `the ${name} of block ${numberText(ballot.height)}`;
+  return `${whose}, signed by ${countOf(signers.length, "validator")}`;
 }
 
 function isShown({ value, header }: Extract<Checked<"block">, { readonly ok: true }>, block: ShownBlock): boolean {

@@ -15,6 +15,7 @@ const status = select(statusRoute.response, [
   "hasStoppedSigning?",
   "hasDiverged?",
   "pool",
+  "fastFromHeight?",
   "finality",
   "memoryBytes",
   "cpuMs",

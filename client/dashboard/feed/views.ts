@@ -11,6 +11,7 @@ const VIEW = [
   "votesMs",
   "commitVotesMs",
   "timeoutsMs",
+  "keepsMs?",
   "certifiedMs?",
   "finalMs?",
   "executed?",
@@ -30,7 +31,7 @@ export function latestViewsOf(json: unknown, nowMs: number) {
 
 /** All other times count from `startMs`. */
 function seenViewOf(reported: Infer<typeof latest>["views"][number], node: { readonly aheadMs: number; readonly count: number }) {
-  const { startTimeMs, proposal, votesMs, commitVotesMs, timeoutsMs, ...rest } = reported;
+  const { startTimeMs, proposal, votesMs, commitVotesMs, timeoutsMs, keepsMs, ...rest } = reported;
   const indices = Array.from({ length: node.count }, (_, index) => index);
   return {
     ...rest,
@@ -40,7 +41,7 @@ function seenViewOf(reported: Infer<typeof latest>["views"][number], node: { rea
     proposedMs: proposal?.atMs,
     /** By validator: when its vote arrived, or else its commit vote. */
     votesMs: indices.map((index) => votesMs[index] ?? commitVotesMs[index]),
-    gaveUp: indices.filter((index) => timeoutsMs[index] !== undefined),
+    gaveUp: indices.filter((index) => (timeoutsMs[index] ?? keepsMs?.[index]) !== undefined),
   };
 }
 

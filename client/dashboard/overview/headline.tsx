@@ -9,8 +9,9 @@ import { HeadProof } from "./head_proof.tsx";
 import { eachFrame, heightShown } from "./playout.ts";
 
 export function Headline({ feed }: { readonly feed: Feed }) {
-  const { verdict, finality, testnet, views } = useStore(feed.state);
+  const { verdict, finality, testnet, views, nodes } = useStore(feed.state);
   const { state, word, sentence } = verdict;
+  const isFast = nodes.some(({ status }) => status?.fastFromHeight !== undefined);
   const lastSecond = views.filter(({ startMs, executed }) => executed !== undefined && startMs > Date.now() - 5_000);
   const perSecond = lastSecond.reduce((sum, { executed }) => sum + (executed?.transactionCount ?? 0), 0) / 5;
   return (
@@ -25,7 +26,7 @@ export function Headline({ feed }: { readonly feed: Feed }) {
       <dl class="figures">
         <Height feed={feed} />
         <Figure
-          name="Time to finality"
+          name={isFast ? "Time to finality (fast mode)" : "Time to finality"}
           value={msText(finality.medianMs)}
           more={finality.slowMs === undefined ? "no transactions" : `p99: ${msText(finality.slowMs)}`}
         />

@@ -23,7 +23,7 @@ const NOT_YET = {
 const FALSE: Readonly<Record<Exclude<Reason, keyof typeof NOT_YET>, string>> = {
   otherChain: "this node shows another chain",
   otherBody: "these are not the transactions of the block",
-  notCommit: "its certificate is not a commit certificate",
+  notCommit: "its certificate makes nothing final",
   otherBlock: "its certificate is for another block",
   wrongEpoch: "its certificate is from another validator set",
   noQuorum: "too few validators have signed",

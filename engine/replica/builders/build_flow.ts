@@ -16,6 +16,7 @@ import { entryOf, isSameEntry, type ListEntry } from "../../../types/sealing/env
 import type { InclusionList } from "../../../types/sealing/inclusion_list.ts";
 import type { SignedKeygenMessage } from "../../../types/sealing/keygen.ts";
 import { nameableAbove } from "../../../types/sync/common_heights.ts";
+import { ORDINARY_HEIGHTS_APART } from "../../../types/votes/fast_finality.ts";
 import type { SigningDomain } from "../../../types/votes/signing.ts";
 import { type Pooled, selectOpen } from "../../mempool/selection.ts";
 import { KEYGEN_BLOCK_MESSAGES_MAX } from "../../sealing/keygen/interface.ts";
@@ -134,7 +135,8 @@ function executedPosition(
   }
   // E26: applied under rules 1 too, although they do not require it.
   const nameable = nameableAbove(parent?.executedHeight ?? Height.ZERO, context.config.consensus.commonHeightsApart);
-  const executedHeight = Height.of(Math.min(proven.height, nameable));
+  const highest = Height.of(Math.min(proven.height, nameable));
+  const executedHeight = multipleToName(context, { parent, highest }) ?? highest;
   const root = context.blocks.execution.rootAt(executedHeight);
   if (root === undefined) return undefined;
   const end = endOfBlock(context, executedHeight);
@@ -144,6 +146,18 @@ function executedPosition(
     keyId: keyIdFor(context.sealing, { executedHeight, rules }),
     ...(end === undefined ? {} : { end }),
   };
+}
+
+/** FF14: the block that passes a multiple of 16 gets a CC, so it names that multiple, whose state every node has frozen. */
+function multipleToName(
+  { application, blocks }: Context,
+  { parent, highest }: { readonly parent: BlockHeader | undefined; readonly highest: Height },
+): Height | undefined {
+  const multiple = Height.of(highest - (highest % ORDINARY_HEIGHTS_APART));
+  if (multiple <= (parent?.executedHeight ?? Height.ZERO)) return undefined;
+  const isFast = multiple >= (application.query("fastFromHeight") ?? Number.POSITIVE_INFINITY);
+  // E26: the root of a common height is remembered for longer than those below it.
+  return isFast && blocks.execution.rootAt(multiple) !== undefined ? multiple : undefined;
 }
 
 /** SL2: n − f lists all of whose entries we hold, and the lane that follows from them. Undefined: too few, or a block below is not here yet; the build waits. */

@@ -84,6 +84,8 @@ t.test("BR50: a node that alters or withholds packets or results is passed over 
   t.equal(await stepOn({ ...all, packets: all.packets.toReversed() }), "wrongRoot");
   t.equal(await stepOn({ ...some, next: all.record }), "wrongRoot");
   t.equal(await stepOn({ ...all, results: Uint8Array.of(0) }), "wrongRoot");
+  const fast = { ...finality.certificate, ballot: { ...finality.certificate.ballot, kind: "fastVote" } };
+  t.equal(await stepOn({ ...all, certificate: certificateCodec.encode(fast) }), "notCommit", "FF14");
   for (const withheld of [proofsOf(0, 0), proofsOf(1)]) t.same([await stepOn(withheld), await stepOn(withheld, false)], ["wait", "stale"]);
 });
 

@@ -149,6 +149,16 @@ t.test("BR4: whatever bytes a corrupt peer sends, each packet gets a result, and
   t.equal(home.record.state, "open");
 });
 
+t.test("FF14: evidence with an FC or KC does not decode, as in earlier releases", async (t) => {
+  const evidence = openPair().peer.relayEvidence(0);
+  const [{ certificate, ...rest }] = evidence.finalities;
+  const decodes = (kind) => {
+    const finalities = [{ ...rest, certificate: { ...certificate, ballot: { ...certificate.ballot, kind } } }];
+    return evidenceCodec.decode(evidenceCodec.encode({ ...evidence, finalities })).ok;
+  };
+  t.same(["commit", "vote", "fastVote", "keep"].map(decodes), [true, true, false, false]);
+});
+
 t.test("BR8: each kind of fork freezes the bridge, and headers of one chain do not", async (t) => {
   const forks = {
     "one height": (peer) => [peer.header(), peer.header({ bodyRoot: OTHER })],

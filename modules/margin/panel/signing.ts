@@ -23,7 +23,7 @@ const ADVICE = {
 
 export async function provePosition({ type: _, ...key }: PositionQuestion, { call, light }: Node): Promise<Verdict<number>> {
   const table = margin.tables.positions;
-  const shown = await call(tableRoutesOf(margin, table).prove, key);
+  const shown = await call(tableRoutesOf(margin, table).prove, { ...key, fast: 1 });
   if (!shown.ok) return { ok: false, reason: shown.failure.type === "refused" ? "notCertified" : "unanswered" };
   const certified = await light.verifyStateRoot(shown.value);
   if (!certified.ok) return certified;

@@ -10,7 +10,7 @@ import { receiptAt } from "../../../storage/indexes/receipt_positions.ts";
 import type { TransactionHash } from "../../../types/ids.ts";
 import { marketEventProofCodec, orderProofCodec, receiptProofCodec } from "../../../types/markets/market_proof.ts";
 import { marketEventRoute, orderProofRoute, receiptProofRoute } from "../../../types/markets/routes.ts";
-import { type EventPosition, parseEventPosition } from "../../../types/rpc/values.ts";
+import { type EventPosition, type FastChoice, parseEventPosition } from "../../../types/rpc/values.ts";
 import { typedEventJson } from "./event_json.ts";
 import type { OrderName } from "./order_index.ts";
 import { type MarketsView, NO_HISTORY, NO_MARKETS, servingMarkets } from "./routes.ts";
@@ -21,12 +21,14 @@ const NOT_YET = busy("no certified header names a state that has this yet");
 export function proofRoutes(view: MarketsView): readonly ServedRoute[] {
   const serveMarkets = servingMarkets(view);
   return [
-    serveMarkets(marketEventRoute, ({ place }, markets) => proveEvent(parseEventPosition(place), markets)),
-    serveStored(view.core, receiptProofRoute, ({ hash }) => {
+    serveMarkets(marketEventRoute, ({ place, fast }, markets) => proveEvent(parseEventPosition(place), markets, { fast })),
+    serveStored(view.core, receiptProofRoute, ({ hash, fast }) => {
       const receipts = view.service?.receipts;
-      return receipts === undefined ? failureResponse(NO_MARKETS) : proveReceipt(hash, view.core, receipts);
+      return receipts === undefined ? failureResponse(NO_MARKETS) : proveReceipt(hash, view.core, receipts, { fast });
     }),
-    serveMarkets(orderProofRoute, ({ id: owner, number, order: id }, markets) => proveOrder({ owner, number, id }, markets)),
+    serveMarkets(orderProofRoute, ({ id: owner, number, order: id, fast }, markets) =>
+      proveOrder({ owner, number, id }, markets, { fast }),
+    ),
   ];
 }
 
@@ -36,7 +38,9 @@ const withHeader = (proof: Uint8Array, { header, certificate }: CertifiedState) 
   certificate,
 });
 
-function proveEvent(place: EventPosition, { history, certified }: CurrentMarkets) {
+function proveEvent(place: EventPosition, markets: CurrentMarkets, choice: FastChoice) {
+  const { history } = markets;
+  const certified = markets.certified(choice);
   if (history === undefined) return failureResponse(NO_HISTORY);
   const event = history.eventAt(place);
   if (event === undefined) return failureResponse(notFound("this node knows no such event", `it knows heights from ${history.first} on`));
@@ -47,7 +51,9 @@ function proveEvent(place: EventPosition, { history, certified }: CurrentMarkets
   return { event: typedEventJson(event), ...withHeader(marketEventProofCodec.encode({ ...proof, stateSiblings }), certified) };
 }
 
-function proveReceipt(hash: TransactionHash, core: NodeCore, { history, certified }: ReceiptHistory) {
+function proveReceipt(hash: TransactionHash, core: NodeCore, receipts: ReceiptHistory, choice: FastChoice) {
+  const { history } = receipts;
+  const certified = receipts.certified(choice);
   if (history === undefined) return failureResponse(NO_HISTORY);
   const status = core.transaction(hash);
   const stored = status.status === "final" ? core.blockAt(status.height) : undefined;
@@ -66,7 +72,9 @@ function proveReceipt(hash: TransactionHash, core: NodeCore, { history, certifie
   return failureResponse(notFound("this node cannot prove receipts of that height", `it can from height ${history.first} on`));
 }
 
-function proveOrder(name: OrderName, { reader, certified }: CurrentMarkets) {
+function proveOrder(name: OrderName, markets: CurrentMarkets, choice: FastChoice) {
+  const { reader } = markets;
+  const certified = markets.certified(choice);
   const proof = certified?.markets.proveOrder(name);
   if (certified !== undefined && proof !== undefined) return withHeader(orderProofCodec.encode(proof), certified);
   if (reader.openOrders(name).some(({ id }) => id === name.id)) return failureResponse(NOT_YET);

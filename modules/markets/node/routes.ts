@@ -124,9 +124,11 @@ function routesOfAccounts(view: MarketsView): readonly ServedRoute[] {
       const { serves, rights, market, tillMs } = agent;
       return { height, serves, rights, market: market === ALL_MARKETS ? null : market, tillMs };
     }),
-    serveMarkets(subaccountRoute, ({ id: owner, number }, { reader, timeMs, certified, history }, height) => {
+    serveMarkets(subaccountRoute, ({ id: owner, number, fast }, markets, height) => {
+      const { reader, timeMs, history } = markets;
       const subaccount = reader.subaccount({ owner, number });
       if (subaccount === undefined) return failureResponse(NO_SUBACCOUNT);
+      const certified = markets.certified({ fast });
       const proof = certified?.markets.proveSubaccount({ owner, number });
       const proven = certified &&
         proof && { proof: subaccountProofCodec.encode(proof), header: certified.header, certificate: certified.certificate };

@@ -13,6 +13,7 @@ import { marketParametersCodec } from "../../../types/genesis.ts";
 import type { ChainId, Height } from "../../../types/ids.ts";
 import type { MarketParameters, MarketsReader } from "../../../types/markets/markets.ts";
 import type { MarketsPlan } from "../../../types/markets/markets_plan.ts";
+import type { FastChoice } from "../../../types/rpc/values.ts";
 import { markets as api } from "../api.ts";
 import type { FrozenMarkets } from "../state/frozen_markets.ts";
 import { hashMarketParameters } from "../state/genesis_markets.ts";
@@ -42,7 +43,7 @@ export interface MarketsService extends ModuleService {
 export interface ReceiptHistory {
   /** Undefined: this node keeps none. */
   readonly history: MarketHistory | undefined;
-  readonly certified: CertifiedState | undefined;
+  readonly certified: (choice: FastChoice) => CertifiedState | undefined;
 }
 
 export interface CurrentMarkets extends ReceiptHistory {
@@ -52,7 +53,7 @@ export interface CurrentMarkets extends ReceiptHistory {
   readonly timeMs: number;
   readonly depth: DepthLog;
   /** Undefined: no header has named a state with markets since the start. */
-  readonly certified: (CertifiedState & { readonly markets: FrozenMarkets }) | undefined;
+  readonly certified: (choice: FastChoice) => (CertifiedState & { readonly markets: FrozenMarkets }) | undefined;
 }
 
 type Switch = Activation<MarketParameters> | undefined;
@@ -110,16 +111,19 @@ export function startMarkets(context: ServiceContext): MarketsService {
       return kept?.bytes() ?? 0;
     },
     get receipts() {
-      return ledger.query("historyEdge") && { history: openIfDue()?.history, certified: context.certified() };
+      return ledger.query("historyEdge") && { history: openIfDue()?.history, certified: context.certified };
     },
     get current() {
       const reader = marketsOf(ledger);
-      const state = context.certified();
-      const markets = state && frozenMarketsOf(state.frozen);
-      const certified = state && markets && { ...state, markets };
+      const certified = (choice: FastChoice) => withMarkets(context.certified(choice));
       return reader && { reader, timeMs: ledger.query("timeMs"), depth, certified, history: openIfDue()?.history };
     },
   };
+}
+
+function withMarkets(state: CertifiedState | undefined): ReturnType<CurrentMarkets["certified"]> {
+  const markets = state && frozenMarketsOf(state.frozen);
+  return state && markets && { ...state, markets };
 }
 
 /** The markets that an upgrade plan has activated, or that the pending one will. */

@@ -96,7 +96,7 @@ export class TradedNode {
     const named = header({ executedHeight: ledger.height, height: Height.next(ledger.height), executedRoot: ledger.root });
     const certificate = certificateCodec.encode(certify(genesis, named, { signers: [0, 1, 2] }));
     const certified = { frozen, markets, header: blockHeaderCodec.encode(named), certificate };
-    return { ...this.reads(), certified };
+    return { ...this.reads(), certified: () => certified };
   }
 
   /** As `appOf` takes them. */

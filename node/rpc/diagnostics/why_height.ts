@@ -3,12 +3,12 @@
 
 import { Height, type ValidatorIndex } from "../../../types/ids.ts";
 import { latestViewsRoute, viewsRoute } from "../../../types/rpc/views.ts";
-import { isQuorum } from "../../../types/votes/validator_set.ts";
 import type { VoteKind } from "../../../types/votes/vote.ts";
 import type { ViewRecord } from "../../driver/view_log.ts";
 import type { NodeCore } from "../core.ts";
 import { failureResponse, notFound } from "../http/errors.ts";
 import { type ServedRoute, serve } from "../http/serve.ts";
+import { byTime, certifiedMs, fastFinalMs, finalMs, quorumMs, type Validators } from "./view_times.ts";
 import { whyNotFinalOf } from "./why_not_final.ts";
 
 export const viewRoutes = (core: NodeCore): ServedRoute[] => [
@@ -41,36 +41,19 @@ function latestViewsJson(core: NodeCore, records: readonly ViewRecord[]) {
   };
 }
 
-type Validators = readonly { readonly weight: number }[];
-
 /** The validators of the current epoch. Views of earlier epochs are explained with these weights too. */
 export const votersOf = ({ epochs, genesis }: NodeCore): Validators => epochs?.machine.state.set.validators ?? genesis.validators;
 
 export function explainViews(views: readonly ViewRecord[], validators: Validators) {
   const startMs = views[0]?.startMs ?? 0;
   const last = views.at(-1);
-  const finalMs = last === undefined ? undefined : quorumMs(last, "commit", validators);
+  const endMs = last === undefined ? undefined : finalMs(last, validators);
   return {
     startTimeMs: views[0]?.startWallMs ?? null,
-    tookMs: finalMs === undefined ? null : rounded(finalMs - startMs),
+    tookMs: endMs === undefined ? null : rounded(endMs - startMs),
     why: views.map((record) => messageFor(record, { startMs, validators })),
     views: views.map((record) => viewJson(record, { startMs, validators })),
   };
-}
-
-/** When the votes had the weight of a quorum, or a certificate said so. */
-export function quorumMs({ arrivals, certificates }: ViewRecord, kind: VoteKind, validators: Validators): number | undefined {
-  const total = weightOf(
-    validators.map((_, index) => index),
-    validators,
-  );
-  let weight = 0;
-  const certifiedMs = certificates[kind] ?? Number.POSITIVE_INFINITY;
-  for (const [validator, atMs] of byTime(arrivals[kind])) {
-    weight += validators[validator]?.weight ?? 0;
-    if (isQuorum(weight, total)) return Math.min(atMs, certifiedMs);
-  }
-  return certificates[kind];
 }
 
 interface Timeline {
@@ -82,18 +65,29 @@ function messageFor(record: ViewRecord, timeline: Timeline): string {
   const { view, proposal, arrivals } = record;
   const { startMs, validators } = timeline;
   const prefix = `view ${view}:`;
-  const gaveUp = quorumMs(record, "timeout", validators);
-  const lost = `${nameAll([...arrivals.timeout.keys()])} gave it up${gaveUp === undefined ? "" : ` after ${rounded(gaveUp - startMs)} ms`}`;
+  const lost = lostMessage(record, timeline);
   if (proposal === undefined) return `${prefix} no proposal came; ${lost}`;
   const proposed = `${prefix} v${proposal.leader} proposed height ${proposal.height} after ${rounded(proposal.atMs - startMs)} ms`;
-  const final = quorumMs(record, "commit", validators);
+  const final = finalMs(record, validators);
   // A final block was certified, even if this node did not see the votes.
-  const certified = quorumMs(record, "vote", validators) ?? final;
-  if (certified === undefined) return `${proposed}; ${missing(arrivals.vote, "vote", timeline)}; ${lost}`;
+  const certified = certifiedMs(record, validators) ?? final;
+  const silent = missing(new Map([...arrivals.vote, ...arrivals.fastVote]), "vote", timeline);
+  if (certified === undefined) return [proposed, silent || "the votes were split", lost].join("; ");
   const votes = `${proposed}, had its votes after ${rounded(certified - startMs)} ms`;
-  if (final === undefined) return `${votes}; ${missing(arrivals.commit, "commit vote", timeline)}`;
-  const late = missing(arrivals.commit, "commit vote", timeline);
-  return `${votes} and was final after ${rounded(final - startMs)} ms${late === "" ? "" : `; ${late}`}`;
+  const isFast = final !== undefined && final === fastFinalMs(record, validators);
+  const late = isFast ? silent : missing(arrivals.commit, "commit vote", timeline);
+  if (final === undefined) return `${votes}; ${late}`;
+  return `${votes} and was final${isFast ? " by fast votes" : ""} after ${rounded(final - startMs)} ms${late === "" ? "" : `; ${late}`}`;
+}
+
+/** FF4, FF8: a validator that has cast a fast vote gives up with a keep. */
+function lostMessage(record: ViewRecord, { startMs, validators }: Timeline): string {
+  const { timeout, keep } = record.arrivals;
+  const [timedOut, kept] = [quorumMs(record, "timeout", validators), quorumMs(record, "keep", validators)];
+  const who = nameAll([...new Set([...timeout.keys(), ...keep.keys()])]);
+  const gaveUp = `${who} gave it up${timedOut === undefined ? "" : ` after ${rounded(timedOut - startMs)} ms`}`;
+  if (kept !== undefined) return `${gaveUp}; a quorum kept its block for the next leader after ${rounded(kept - startMs)} ms`;
+  return keep.size === 0 || timedOut !== undefined ? gaveUp : `${gaveUp}; keeps came from ${nameAll([...keep.keys()])}`;
 }
 
 /** A quorum's certificate may come before the last votes, and then they are not needed. */
@@ -113,19 +107,20 @@ function viewJson(record: ViewRecord, { startMs: fromMs, validators }: Timeline)
     view,
     startMs: rounded(startMs - fromMs),
     proposal: led,
-    votesMs: times("vote"),
+    votesMs: { ...times("fastVote"), ...times("vote") },
     commitVotesMs: times("commit"),
     timeoutsMs: times("timeout"),
-    certifiedMs: sinceThen(quorumMs(record, "vote", validators)),
-    finalMs: sinceThen(quorumMs(record, "commit", validators)),
+    certifiedMs: sinceThen(certifiedMs(record, validators)),
+    finalMs: sinceThen(finalMs(record, validators)),
+    ...((record.fast !== undefined || record.certificates.keep !== undefined) && {
+      keepsMs: times("keep"),
+      keptMs: sinceThen(quorumMs(record, "keep", validators)) ?? undefined,
+      fastFinalMs: sinceThen(fastFinalMs(record, validators)) ?? undefined,
+    }),
     executed: executed === undefined ? null : { ...executed, atMs: rounded(executed.atMs - fromMs) },
   };
 }
 
-const byTime = (arrivals: ReadonlyMap<ValidatorIndex, number>): readonly (readonly [ValidatorIndex, number])[] =>
-  [...arrivals].sort(([, left], [, right]) => left - right);
-const weightOf = (indices: readonly number[], validators: Validators): number =>
-  indices.reduce((sum, index) => sum + (validators[index]?.weight ?? 0), 0);
 const nameAll = (validators: readonly number[]): string =>
   validators.length === 0 ? "nobody" : validators.map((index) => `v${index}`).join(", ");
 const rounded = (ms: number): number => Math.round(ms * 10) / 10;

@@ -93,6 +93,8 @@ export function whyNotFinal(view: FinalityView): string | null {
         ? `${prefix}: ${votesMessage(view)}`
         : `${prefix}: ${leader} proposed; ${votesMessage(view)}`;
     case "timeouts":
+      if (replica.awaitedVotes?.kind === "keep")
+        return `${prefix}: ${leader}'s fast block got too few votes; ${votesMessage(view)}. ${KEEP_ADVICE}`;
       return `${prefix}: leader ${leader} is silent or failed; ${votesMessage(view)}. If this lasts, those are down or cut off, and the rest is no quorum`;
     case "lists":
       return `${prefix}: this node leads it and lacks transactions that the validators' inclusion lists name; it asks for them`;
@@ -110,6 +112,9 @@ export function whyNotFinal(view: FinalityView): string | null {
       return replica.waitingFor satisfies never;
   }
 }
+
+/** FF13: no view with a fast vote is skipped, so validators that disagree on a block halt the chain. */
+const KEEP_ADVICE = "If this lasts, those are down, cut off, or reject the block: compare their logs and versions";
 
 /** States in which a vote, or a block to vote for, is missing. */
 const STUCK_BY_CLOCKS: ReadonlySet<ReplicaStatus["waitingFor"]> = new Set(["proposal", "votes", "timeouts", "certificates", "blockTime"]);
@@ -151,7 +156,13 @@ function votesMessage({ replica, weights }: FinalityView): string {
   const observed = new Set<number>(from);
   const silent = weights.flatMap((_, index) => (observed.has(index) ? [] : [index]));
   const rest = silent.length === 0 ? "" : `, not yet ${names(silent)}`;
-  const did = { vote: "voted", commit: `made the certified block of view ${view} final`, timeout: "gave up the view" }[kind];
+  const did = {
+    vote: "voted",
+    fastVote: "voted",
+    commit: `made the certified block of view ${view} final`,
+    timeout: "gave up the view",
+    keep: "signed a keep",
+  }[kind];
   return `weight ${weight} of the ${quorumWeight(sum(weights))} needed ${did}${rest}`;
 }
 

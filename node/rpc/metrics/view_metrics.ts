@@ -3,7 +3,8 @@
 import type { ValidatorIndex } from "../../../types/ids.ts";
 import type { ViewRecord } from "../../driver/view_log.ts";
 import type { NodeCore } from "../core.ts";
-import { quorumMs, votersOf } from "../diagnostics/why_height.ts";
+import { finalMs } from "../diagnostics/view_times.ts";
+import { votersOf } from "../diagnostics/why_height.ts";
 
 const VIEWS_CHECKED = 100;
 /** The newest views are skipped, because they are still being voted on. */
@@ -27,7 +28,7 @@ export function votersLately(core: NodeCore): readonly Voter[] {
 }
 
 function delayMsOf({ arrivals, proposal, startMs }: ViewRecord, validator: ValidatorIndex): number | undefined {
-  const atMs = arrivals.vote.get(validator) ?? arrivals.commit.get(validator);
+  const atMs = arrivals.vote.get(validator) ?? arrivals.fastVote.get(validator) ?? arrivals.commit.get(validator);
   return atMs === undefined ? undefined : Math.max(0, atMs - (proposal?.atMs ?? startMs));
 }
 
@@ -40,7 +41,7 @@ export function blockTimesMs(core: NodeCore): readonly number[] {
     const { executed, proposal, startMs } = view;
     beganMs ??= executed === undefined ? startMs : (proposal?.atMs ?? startMs);
     if (executed === undefined) continue;
-    times.push(Math.max(0, (quorumMs(view, "commit", validators) ?? executed.atMs) - beganMs));
+    times.push(Math.max(0, (finalMs(view, validators) ?? executed.atMs) - beganMs));
     beganMs = undefined;
   }
   return times.sort(ascending);

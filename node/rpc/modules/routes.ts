@@ -3,7 +3,7 @@
 import type { ActiveModule } from "../../../ledger/modules/reader.ts";
 import { Height } from "../../../types/ids.ts";
 import type { Layout, ModuleApi, QueryApi, TableApi, Values } from "../../../types/modules/declaration.ts";
-import { eventsRouteOf, FILTER_PREFIX, queryRouteOf, tableRoutesOf } from "../../../types/rpc/module_routes.ts";
+import { eventsRouteOf, FILTER_PREFIX, queryRouteOf, tableRoutesOf, takesFast } from "../../../types/rpc/module_routes.ts";
 import { messageOf } from "../../command/failure.ts";
 import { badRequest, busy, failureResponse, notFound, type RpcFailure } from "../http/errors.ts";
 import { type ServedRoute, serve } from "../http/serve.ts";
@@ -74,7 +74,7 @@ function tableRoutes({ api, ledger, certified, active }: Served, table: TableApi
     }),
     serve(routes.get, (key) => ({ height: ledger.height, value: reader().get(key) ?? null })),
     serve(routes.prove, (key) => {
-      const state = certified();
+      const state = certified(takesFast(table) ? key : {});
       const modules = state?.frozen.modules;
       if (state === undefined || modules?.apis.some(({ id, version }) => id === api.id && version === api.version) !== true)
         return failureResponse(NOT_CERTIFIED);

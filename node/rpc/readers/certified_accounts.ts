@@ -1,15 +1,22 @@
-/** Keeps the state at a height whose root a final header names, with that header and its own commit certificate, so that proofs can be verified.
+/** Keeps the state at a height whose root a final header names, with that header and its own certificate, so that proofs can be verified.
  *
  *  Nobody knows in advance which roots will be named: a leader names the height that it has executed when it proposes. So the current state is
  *  frozen and kept until a header names its height. If a header names a later height first, a newer state is frozen.
  *
  *  SP14: on a busy chain most heights are never named, and most headers have no certificate of their own. The pattern repeats, so it can miss
- *  the frozen state every time. After a few misses consecutive states are frozen, and the node checks every block's certificate. */
+ *  the frozen state every time. After a few misses consecutive states are frozen, and the node checks every block's certificate.
+ *
+ *  FF14: with fast finality few headers have a CC, so the newest state under one is kept too. Under load those headers name multiples of
+ *  16, which are frozen as they are executed. A heartbeat may name any height, so consecutive states are always frozen. */
 
 import { PROVEN_HEIGHTS_APART } from "../../../consensus/link_finality.ts";
 import type { FinalizedBlock } from "../../../engine/replica/interface.ts";
 import type { FrozenAccounts } from "../../../ledger/proofs/frozen_accounts.ts";
 import { type BlockHeader, blockHeaderCodec } from "../../../types/blocks/block.ts";
+import type { Height } from "../../../types/ids.ts";
+import { EXECUTION_LAG_MAX } from "../../../types/limits.ts";
+import type { FastChoice } from "../../../types/rpc/values.ts";
+import { ORDINARY_HEIGHTS_APART } from "../../../types/votes/fast_finality.ts";
 import { type Certificate, certificateCodec } from "../../../types/votes/vote.ts";
 import type { CertifiedState } from "../../modules/service.ts";
 
@@ -17,15 +24,18 @@ interface NamedState {
   readonly accounts: FrozenAccounts;
   readonly header: BlockHeader;
   readonly certificate: Certificate;
+  encoded?: CertifiedState;
 }
 
 export interface CertifiedAccounts {
   /** Undefined until a header names a state after startup, which takes a block or two on a live chain. */
   readonly latest: NamedState | undefined;
-  /** Like `latest`, with the header and certificate encoded once for all requests between two blocks. */
-  readonly encoded: () => CertifiedState | undefined;
+  /** Like `latest`, with the header and certificate encoded once for all requests between two blocks. Without `fast`, under a CC. */
+  readonly encoded: (choice?: FastChoice) => CertifiedState | undefined;
   /** SP14: true while frozen states keep being missed. Every block then needs its own certificate. */
   readonly isStale: () => boolean;
+  /** Call while the ledger stands at `height`. */
+  noteExecuted(height: Height, nowMs: number): void;
   /** Call with executed blocks, in order. */
   noteFinal(blocks: readonly Pick<FinalizedBlock, "blockHash" | "header" | "certificate">[], nowMs: number): void;
 }
@@ -36,41 +46,61 @@ const PAGE_RECORDS = 512;
 const REST_MS_PER_PAGE = 1;
 /** Single misses are usual, and not worth more checks. */
 const STALE_MISSES = 3;
+/** Enough for the execution lag of a header with content. */
+const MULTIPLES_MAX = EXECUTION_LAG_MAX / ORDINARY_HEIGHTS_APART + 1;
 
-export function createCertifiedAccounts(freeze: () => FrozenAccounts): CertifiedAccounts {
+/** `isFast`: whether fast finality is on. */
+export function createCertifiedAccounts(freeze: () => FrozenAccounts, isFast: () => boolean): CertifiedAccounts {
   let latest: NamedState | undefined;
-  let encoded: CertifiedState | undefined;
+  let committed: NamedState | undefined;
   let candidates: FrozenAccounts[] = [];
+  let multiples: FrozenAccounts[] = [];
   let misses = 0;
-  let restsUntilMs = 0;
+  const restsUntilMs = { candidates: 0, multiples: 0 };
   const isStale = (): boolean => misses >= STALE_MISSES;
+
+  /** The frozen state of a height, if it is no candidate: a multiple of 16, or one that is only under an FC so far. */
+  function otherStateAt(named: Height): FrozenAccounts | undefined {
+    return latest !== committed && latest?.accounts.height === named ? latest.accounts : multiples.find(({ height }) => height === named);
+  }
 
   return {
     isStale,
     get latest() {
       return latest;
     },
-    encoded() {
-      if (latest === undefined || encoded?.frozen === latest.accounts) return encoded;
-      const { accounts: frozen, header, certificate } = latest;
-      encoded = { frozen, header: blockHeaderCodec.encode(header), certificate: certificateCodec.encode(certificate) };
-      return encoded;
+    encoded(choice) {
+      const state = choice?.fast === 1 ? latest : committed;
+      if (state === undefined) return undefined;
+      const { accounts: frozen, header, certificate } = state;
+      state.encoded ??= { frozen, header: blockHeaderCodec.encode(header), certificate: certificateCodec.encode(certificate) };
+      return state.encoded;
+    },
+    noteExecuted(height, nowMs) {
+      if (height % ORDINARY_HEIGHTS_APART !== 0 || nowMs < restsUntilMs.multiples || !isFast()) return;
+      const frozen = freeze();
+      multiples = [...multiples, frozen].slice(-MULTIPLES_MAX);
+      restsUntilMs.multiples = nowMs + restMsAfter(frozen);
     },
     noteFinal(blocks, nowMs) {
       for (const { blockHash, header, certificate } of blocks) {
         misses += candidates.filter(({ height }) => height < header.executedHeight).length;
         candidates = candidates.filter(({ height }) => height >= header.executedHeight);
-        const [accounts] = candidates;
+        multiples = multiples.filter(({ height }) => height >= header.executedHeight);
+        const accounts = candidates[0]?.height === header.executedHeight ? candidates[0] : otherStateAt(header.executedHeight);
         // A block finalized by a descendant's certificate has none of its own. The next block may name the same height.
-        if (accounts?.height !== header.executedHeight || certificate.ballot.blockHash !== blockHash) continue;
+        if (accounts === undefined || certificate.ballot.blockHash !== blockHash) continue;
         latest = { accounts, header, certificate };
+        if (certificate.ballot.kind === "commit") committed = latest;
         candidates = candidates.filter(({ height }) => height > accounts.height);
         misses = 0;
       }
-      if (candidates.length >= (isStale() ? PROVEN_HEIGHTS_APART : 1) || nowMs < restsUntilMs) return;
+      if (candidates.length >= (isStale() || isFast() ? PROVEN_HEIGHTS_APART : 1) || nowMs < restsUntilMs.candidates) return;
       const candidate = freeze();
       candidates.push(candidate);
-      restsUntilMs = nowMs + REST_MS_PER_PAGE * Math.ceil(candidate.count / PAGE_RECORDS);
+      restsUntilMs.candidates = nowMs + restMsAfter(candidate);
     },
   };
 }
+
+const restMsAfter = ({ count }: FrozenAccounts): number => REST_MS_PER_PAGE * Math.ceil(count / PAGE_RECORDS);

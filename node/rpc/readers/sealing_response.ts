@@ -47,6 +47,8 @@ export function createSealingResponse(parts: {
     for (let height = Number(store.finalHeight); height >= lowest; height--) {
       const finality = store.finality(Height.of(height));
       if (finality === undefined || finality.certificate.ballot.blockHash !== finality.blockHash) continue;
+      // FF14: one proof serves all clients.
+      if (finality.certificate.ballot.kind !== "commit") continue;
       const header = store.blockAt(Height.of(height))?.header;
       // E3: headers around the end of an epoch name no key, but older ones do.
       if (header?.keyId === NO_KEY) continue;

@@ -15,8 +15,8 @@ export function serveAccount(core: NodeCore, modules: readonly HostedModule[]): 
     accountRoute,
     adding.map(({ part }) => part.fields),
   );
-  return serve(route, ({ id, asset }) => {
-    const response = core.account({ account: id, asset });
+  return serve(route, ({ id, asset, fast }) => {
+    const response = core.account({ account: id, asset }, { fast });
     if (response === undefined) return failureResponse(NO_ACCOUNTS);
     // The fields of modules follow these in the response.
     const first = { account: id, asset, record: response.record, nonces: response.nonces };

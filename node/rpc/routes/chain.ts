@@ -9,10 +9,10 @@ import type { ResponseOf } from "../../../types/rpc/route.ts";
 import type { Infer } from "../../../types/schema/index.ts";
 import { SEALING_SUITES } from "../../../types/sealing/sealing.ts";
 import { Signers } from "../../../types/votes/validator_set.ts";
-import { certificateCodec } from "../../../types/votes/vote.ts";
+import { type Certificate, certificateCodec } from "../../../types/votes/vote.ts";
 import { genesisToJson } from "../../config/genesis_file.ts";
 import type { NodeCore, StoredBlock } from "../core.ts";
-import { failureResponse, notFound, pruned } from "../http/errors.ts";
+import { busy, failureResponse, notFound, pruned } from "../http/errors.ts";
 import { type ServedRoute, serve } from "../http/serve.ts";
 import { serveStored } from "../http/serve_stored.ts";
 import { nameResults } from "../modules/results.ts";
@@ -20,6 +20,11 @@ import { type BlockSummary, summaryOf } from "../readers/block_summaries.ts";
 
 /** Blocks decoded before the event loop gets its turn. */
 const LIST_SLICE = 16;
+/** FF14. */
+const NO_COMMIT_YET = {
+  ...busy("the block is final by a fast certificate, and this node has no commit certificate above it yet"),
+  advice: "ask again in a moment, or add fast=1 if you can verify fast certificates",
+};
 
 export const chainRoutes = (core: NodeCore): ServedRoute[] => [
   serve(genesisRoute, () => ({ chainId: core.chainId, genesis: genesisToJson(core.genesis) })),
@@ -36,9 +41,16 @@ export const chainRoutes = (core: NodeCore): ServedRoute[] => [
     return stored === undefined ? failureResponse(missingBlock(heightOrHash, height, core)) : blockOf(stored, core);
   }),
 
-  serveStored(core, certificateRoute, ({ height }) => {
+  serveStored(core, certificateRoute, ({ height, fast }, { req }) => {
     const stored = core.blockAt(height);
-    return stored === undefined ? failureResponse(missingBlock(String(height), height, core)) : certificateOf(stored);
+    if (stored === undefined) return failureResponse(missingBlock(String(height), height, core));
+    const { blockHash, block, finality } = stored;
+    // A waiting request must not hold the block's body.
+    const shown = { blockHash, header: block.header };
+    if (fast === 1 || finality.certificate.ballot.kind === "commit") return certificateOf(shown, finality.certificate);
+    return core.commitCertificates
+      .wait(height, req.raw.signal)
+      .then((certificate) => (certificate === undefined ? failureResponse(NO_COMMIT_YET) : certificateOf(shown, certificate)));
   }),
 ];
 
@@ -106,7 +118,10 @@ function lanePositionOf({ sealedCount, index }: { readonly sealedCount: number; 
   return index < sealedCount ? ({ lane: "sealed", position: index } as const) : ({ lane: "open", position: index - sealedCount } as const);
 }
 
-function certificateOf({ blockHash, block: { header }, finality: { certificate } }: StoredBlock): ResponseOf<typeof certificateRoute> {
+function certificateOf(
+  { blockHash, header }: Pick<BlockSummary, "blockHash" | "header">,
+  certificate: Certificate,
+): ResponseOf<typeof certificateRoute> {
   const { ballot, signers, signature } = certificate;
   return {
     certificate: { hex: certificateCodec.encode(certificate), ballot, signers: Signers.indices(signers), signature },

@@ -5,7 +5,7 @@ import type { WebSocket } from "ws";
 import { type AccountId, Height } from "../../../types/ids.ts";
 import { eventsRouteOf } from "../../../types/rpc/events.ts";
 import { parameter } from "../../../types/rpc/route.ts";
-import { eventPositionParameter, parseEventPosition } from "../../../types/rpc/values.ts";
+import { eventPositionParameter, type FastChoice, parseEventPosition } from "../../../types/rpc/values.ts";
 import { type Connection, createFollowers, type Follower, type Following, type Format } from "../../events/followers.ts";
 import { followSocket, SOCKET_FORMAT } from "../../events/socket.ts";
 import { CHAIN_EVENT_TYPES, createEventSource } from "../../events/source.ts";
@@ -34,7 +34,7 @@ function routeFor(modules: readonly HostedModule[]) {
   });
 }
 
-interface Query {
+interface Query extends FastChoice {
   readonly from?: number | undefined;
   readonly after?: string | undefined;
   readonly types: string;
@@ -71,7 +71,7 @@ export function serveEvents(core: NodeCore, modules: readonly HostedModule[], fo
 
 /** `lastId` is the header with which a browser reconnects. It takes precedence over `from` and `after`. */
 function beginningOf(
-  { from: wanted, after: afterText, types: typesText, account, ...ofModules }: Query,
+  { from: wanted, after: afterText, types: typesText, account, fast, ...ofModules }: Query,
   lastId: string | undefined,
   { core, modules }: { readonly core: NodeCore; readonly modules: readonly HostedModule[] },
 ): Beginning | Response {
@@ -93,5 +93,5 @@ function beginningOf(
     const held = firstHeight();
     return !(held instanceof Response) && height >= held;
   };
-  return { from, isHeld, filter: { types, account, filters: Object.entries(ofModules), after } };
+  return { from, isHeld, filter: { types, account, filters: Object.entries(ofModules), after, fast } };
 }

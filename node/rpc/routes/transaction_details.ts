@@ -3,7 +3,8 @@
 import type { TransactionHash } from "../../../types/ids.ts";
 import { detailsRoute } from "../../../types/rpc/transactions.ts";
 import type { NodeCore, TransactionStatus } from "../core.ts";
-import { quorumMs, votersOf } from "../diagnostics/why_height.ts";
+import { certifiedMs, finalMs } from "../diagnostics/view_times.ts";
+import { votersOf } from "../diagnostics/why_height.ts";
 import { failureResponse, notFound } from "../http/errors.ts";
 import type { ServedRoute } from "../http/serve.ts";
 import { serveStored } from "../http/serve_stored.ts";
@@ -31,8 +32,8 @@ function timesOf(core: NodeCore, hash: TransactionHash, { height, blockHash, pla
     accepted: wallMs(core.acceptedAtMs(hash)),
     listed: wallMs(sealed?.listedMs),
     proposed: wallMs(record?.proposal?.atMs),
-    certified: wallMs(record && quorumMs(record, "vote", validators)),
-    final: wallMs(record && (quorumMs(record, "commit", validators) ?? record.executed?.atMs)),
+    certified: wallMs(record && certifiedMs(record, validators)),
+    final: wallMs(record && (finalMs(record, validators) ?? record.executed?.atMs)),
     opened: wallMs(sealed?.openedMs),
     executed: wallMs(record?.executed?.atMs),
   };

@@ -107,7 +107,7 @@ export function openVenue(t: Test) {
   };
   const service = {
     get current() {
-      return { ...history.reads(), certified: undefined };
+      return { ...history.reads(), certified: () => undefined };
     },
   };
   const modules = hostedWith({ markets: service, kernel });

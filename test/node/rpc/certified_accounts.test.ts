@@ -18,15 +18,18 @@ interface Shape {
 function nodeOf(count = 100) {
   let height = 0;
   const frozen: number[] = [];
-  const accounts: CertifiedAccounts = createCertifiedAccounts(() => {
-    frozen.push(height);
-    return { height: Height.of(height), count } as FrozenAccounts;
-  });
+  const accounts: CertifiedAccounts = createCertifiedAccounts(
+    () => {
+      frozen.push(height);
+      return { height: Height.of(height), count } as FrozenAccounts;
+    },
+    () => false,
+  );
   const execute = (nowMs: number, { names = height, isOwn = true }: Shape = {}): void => {
     height++;
     const blockHash = `block ${height}`;
     const header = { height, executedHeight: names };
-    const certificate = { ballot: { blockHash: isOwn ? blockHash : "a later one" } };
+    const certificate = { ballot: { kind: "commit", blockHash: isOwn ? blockHash : "a later one" } };
     accounts.noteFinal([{ blockHash, header, certificate } as unknown as FinalizedBlock], nowMs);
   };
   const latest = () => accounts.latest && [Number(accounts.latest.accounts.height), Number(accounts.latest.header.height)];
@@ -69,7 +72,10 @@ t.test("createCertifiedAccounts: a large table is frozen less often", async (t) 
 function runBusy(followed: number | undefined, proposeDelayMs: number) {
   const cluster = createCluster({ count: 4, seed: 14, delayMs: [4, 4], isDown: true });
   const certified = cluster.nodes.map((node) => {
-    const accounts = createCertifiedAccounts(() => ({ height: node.replica.status.executedHeight, count: 1 }) as FrozenAccounts);
+    const accounts = createCertifiedAccounts(
+      () => ({ height: node.replica.status.executedHeight, count: 1 }) as FrozenAccounts,
+      () => false,
+    );
     const unproven = createUnprovenBlocks({ pauseMs: 150, waitMsMax: 1 }, accounts.isStale, () => node.index === followed);
     const consensus = { ...TEST_CONFIG.consensus, proposeDelayMs };
     cluster.configure({ consensus: Object.defineProperty(consensus, "proofDelayMs", { get: () => unproven.delayMs, enumerable: true }) });

@@ -48,7 +48,11 @@ function nodeOf(chain: { finalHeight: number; firstNamed: number; proven: readon
       finality: (height) => {
         reads.push(height);
         const own = chain.proven.includes(height) ? height : height + 1;
-        return { height, blockHash: `${height}`, certificate: { ballot: { blockHash: `${own}` } } } as unknown as FinalityEntry;
+        return {
+          height,
+          blockHash: `${height}`,
+          certificate: { ballot: { kind: "commit", blockHash: `${own}` } },
+        } as unknown as FinalityEntry;
       },
       blockAt: (height) => ({ header: { height, keyId: height >= chain.firstNamed ? keyId : "00" } }) as unknown as Block,
     },
@@ -100,7 +104,7 @@ t.test("E3, E17: createSealingResponse: the key as it was made, by a header belo
   const headerAt = (height: number) => ({ height, epoch: height > 30 ? 1 : 0, keyId: height > 10 && height < 33 ? ZERO_HASH : keyId });
   const store = {
     finalHeight: Height.of(31),
-    finality: () => ({ blockHash: "own", certificate: { ballot: { blockHash: "own" } } }) as unknown as FinalityEntry,
+    finality: () => ({ blockHash: "own", certificate: { ballot: { kind: "commit", blockHash: "own" } } }) as unknown as FinalityEntry,
     blockAt: (height: Height) => ({ header: headerAt(height) }) as unknown as Block,
   };
   const answer = createSealingResponse({

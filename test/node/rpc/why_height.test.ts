@@ -6,6 +6,7 @@ import { createViewLog, type ViewLog } from "../../../node/driver/view_log.ts";
 import { explainViews } from "../../../node/rpc/diagnostics/why_height.ts";
 import type { BlockHeader } from "../../../types/blocks/block.ts";
 import { Height, type Moment } from "../../../types/ids.ts";
+import { Signers } from "../../../types/votes/validator_set.ts";
 import type { VoteKind } from "../../../types/votes/vote.ts";
 import { findError } from "./described.ts";
 import { appOf, call, HASH, isFailure, judges } from "./fake_core.ts";
@@ -107,4 +108,30 @@ t.test("GET /v1/views: a height that nobody remembers, and one that is none", as
     message: /has not seen a proposal of height 7/,
   });
   isFailure(t, await call(appOf(), "/v1/views?height=x"), { status: 400, code: "badRequest" });
+});
+
+/** The validators sign one after the other, a millisecond apart. */
+const signs = (fromMs: number, kind: VoteKind, validators: readonly number[], blockHash = "A") =>
+  validators.map((validator, index) => [fromMs + index, { type: "vote", vote: { ballot: { view: 1, kind, blockHash }, validator } }]);
+const explained = (count: number, ...events) =>
+  explainViews(log([0, proposes(1, 1, 1)], ...events).viewsOf(Height.of(1)), new Array(count).fill({ weight: 1 }));
+
+t.test("FF3: explainViews: of seven, five fast votes certify a block and six make it final", async (t) => {
+  const five = signs(1, "fastVote", [0, 1, 2, 3, 4]);
+  t.hasStrict(explained(7, ...five), { tookMs: null, views: [{ certifiedMs: 5, votesMs: { 4: 5 } }] });
+  t.hasStrict(explained(7, ...five, ...signs(9, "fastVote", [5])), {
+    tookMs: 9,
+    why: ["view 1: v1 proposed height 1 after 0 ms, had its votes after 5 ms and was final by fast votes after 9 ms; no vote came from v6"],
+  });
+  const ballot = { view: 1, kind: "fastVote" };
+  const forwarded = (...signers: number[]) => ({ type: "certificate", certificate: { ballot, signers: Signers.of(signers) } });
+  t.hasStrict(explained(7, [3, forwarded(0, 1, 2, 3, 4)], [7, forwarded(0, 1, 2, 3, 4, 6)]).views, [{ certifiedMs: 3, fastFinalMs: 7 }]);
+});
+
+t.test("FF8: explainViews: fast votes for two blocks are no certificate, and a KC makes nothing final", async (t) => {
+  const split = [...signs(1, "fastVote", [0, 1]), ...signs(3, "fastVote", [2, 3], "B")];
+  t.match(explained(4, ...split, ...signs(50, "keep", [0])).why, [/the votes were split; v0 gave it up; keeps came from v0$/]);
+  const kept = explained(4, ...split, ...signs(50, "keep", [0, 1, 2]));
+  t.match(kept.why, [/a quorum kept its block for the next leader after 52 ms$/]);
+  t.hasStrict(kept, { tookMs: null, views: [{ certifiedMs: null, keptMs: 52, keepsMs: { 0: 50 } }] });
 });

@@ -71,6 +71,12 @@ t.test("whyNotFinal: each state of a node, one message that says who has to act"
       view({ waitingFor: "lists" }),
       /^view 17: this node leads it and lacks transactions that the validators' inclusion lists name/,
     ],
+    [
+      "fast votes",
+      view({ waitingFor: "votes", awaitedVotes: observed("fastVote", 0, 1) }),
+      /weight 2 of the 3 needed voted, not yet v2, v3/,
+    ],
+    ["keeps", view({ waitingFor: "timeouts", awaitedVotes: observed("keep", 0, 1) }), /signed a keep, not yet v2, v3.* reject the block/],
     ["idle", view({ waitingFor: "idle" }), null],
     ["idle without peers", view({ waitingFor: "idle" }, { connected: new Set() }), null],
     [
