@@ -3,12 +3,13 @@
 import "./codecs.ts";
 import { type ForecastResponse, type ForecastSeries, forecastRoute } from "../types/fees/forecast.ts";
 import { type FeeQuote, feesRoute } from "../types/fees/routes.ts";
-
 import type { AccountId, BundleId, Epoch, Height, TransactionHash } from "../types/ids.ts";
 import { boundariesRoute } from "../types/members/routes.ts";
 import { transactionBatchCodec } from "../types/message.ts";
+import { beatenRoute } from "../types/rpc/beaten.ts";
 import { builderRoute, bundleRoute, submitBundleRoute } from "../types/rpc/bundles.ts";
 import { accountRoute, blockRoute, certificateRoute, genesisRoute } from "../types/rpc/chain.ts";
+import type { ArgumentsOf, ResponseOf } from "../types/rpc/route.ts";
 import { sealingRoute } from "../types/rpc/sealing.ts";
 import { statusRoute } from "../types/rpc/status.ts";
 import { detailsRoute, historyRoute, submitBatchRoute, submitRoute, transactionRoute } from "../types/rpc/transactions.ts";
@@ -83,6 +84,8 @@ export interface Rpc extends MarketRpc {
   certificate(height: Height, options?: CallOptions): Promise<Answer<CertifiedBlock>>;
   /** The encoded proofs of the ends of epochs, from this epoch on. `createLightClient` verifies them. */
   boundaries(from: Epoch, options?: CallOptions): Promise<Answer<readonly Uint8Array[]>>;
+  /** A validator's proof that the block of its fast vote in this view was beaten, unverified. Fails with "notFound" if it has none. */
+  beatenProof(query: ArgumentsOf<typeof beatenRoute>, options?: CallOptions): Promise<Answer<ResponseOf<typeof beatenRoute>>>;
   /** A block's transaction hashes in order, without those of a builder's bundle. */
   blockTransactions(height: Height, options?: CallOptions): Promise<Answer<readonly TransactionHash[]>>;
   /** The bytes of a final transaction as it was submitted. Empty if the node does not serve them, as for a bundle's transactions. */
@@ -132,6 +135,7 @@ export function createRpc(options: RpcOptions): Rpc {
     genesis: ({ signal } = {}) => call(genesisRoute, {}, { read: readGenesis, signal }),
     certificate: (height, { signal } = {}) => call(certificateRoute, { height, fast: 1 }, { read: certifiedBlockOf, signal }),
     boundaries: (from, { signal } = {}) => call(boundariesRoute, { from }, { read: (json) => boundaries.read(json)?.boundaries, signal }),
+    beatenProof: (query, { signal } = {}) => call(beatenRoute, query, { signal }),
     blockTransactions: (height, { signal } = {}) => call(blockRoute, { heightOrHash: String(height) }, { read: transactionsOf, signal }),
     transactionBytes: (hash, { signal } = {}) =>
       call(detailsRoute, { hash }, { read: (json) => encoded.read(json)?.encoded ?? new Uint8Array(0), signal }),

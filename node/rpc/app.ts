@@ -7,6 +7,7 @@ import { viewRoutes } from "./diagnostics/why_height.ts";
 import { busy, failureResponse, notFound } from "./http/errors.ts";
 import { mountRoutes, type ServedRoute } from "./http/serve.ts";
 import { serveAccount } from "./routes/accounts.ts";
+import { serveBeaten } from "./routes/beaten.ts";
 import { builderRoutes } from "./routes/bundles.ts";
 import { chainRoutes } from "./routes/chain.ts";
 import { FOLLOWERS_MAX, serveEvents } from "./routes/events.ts";
@@ -65,6 +66,7 @@ export function servedRoutes(options: Pick<RpcAppOptions, "core" | "modules" | "
     ...builderRoutes(core),
     ...healthRoutes(core),
     ...viewRoutes(core),
+    serveBeaten(core),
     serveMetrics(core, modules),
     serveEvents(core, modules, Math.min(FOLLOWERS_MAX, Math.floor(connectionsMax / 2))),
     ...modules.flatMap((hosted) => hosted.node.routes?.(viewOf(hosted, core)) ?? []),

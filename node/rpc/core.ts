@@ -6,6 +6,7 @@ import type { StateSyncProgress } from "../../engine/replica/state_sync/interfac
 import type { ModulesReader } from "../../ledger/modules/reader.ts";
 import type { TableSize } from "../../ledger/tables/table_sizes.ts";
 import type { Network, PeerInfo } from "../../p2p/interface.ts";
+import type { Store } from "../../storage/interface.ts";
 import type { Refusal } from "../../types/application.ts";
 import type { Block } from "../../types/blocks/block.ts";
 import type { Sequence } from "../../types/collections/sequence.ts";
@@ -90,6 +91,7 @@ export interface NodeCore {
   /** SP14: the newest final blocks may be missing here, unless `proofs.whenStored` was awaited. */
   blockAt(height: Height): StoredBlock | undefined;
   readonly commitCertificates: CommitCertificates;
+  readonly beatenProof: Store["beatenProof"];
   /** FF15: 0 means from genesis. Undefined while fast finality is off. */
   readonly fastFromHeight: Height | undefined;
   /** Y4: the cached summary of a recent block; undefined: read it with `blockAt`. */

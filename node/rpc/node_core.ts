@@ -139,6 +139,7 @@ function storeReadersOf({ store, unproven: proofs, summaries }: NodeParts) {
     proofs,
     blockAt: (height) => blockAt(store, height),
     commitCertificates: createCommitCertificates({ ...COMMIT_WAIT_LIMITS, certificateAt, proofs }),
+    beatenProof: (epoch, view) => store.beatenProof(epoch, view),
     recentSummary: summaries.at,
     heightOf: (hash) => store.heightOf(hash),
   } satisfies Partial<NodeCore>;

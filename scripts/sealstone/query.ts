@@ -27,8 +27,8 @@ export function addQuery(program: Command): void {
     .command("query")
     .helpGroup(HELP_GROUPS.chain)
     .description("look up a node's status, a block, a transaction or an account")
-    .addArgument(new Argument("<subject>", "what to look up").choices([...Object.keys(SUBJECTS), "account", "history"]))
-    .argument("[name]", "the height, hash or account id")
+    .addArgument(new Argument("<subject>", "what to look up").choices([...Object.keys(SUBJECTS), "account", "history", "beaten"]))
+    .argument("[name]", "the height, hash or account id; for beaten, EPOCH:VIEW")
     .option("--asset <number>", "for account: the asset (default: the fee asset)")
     .option("--count <transactions>", "for history: the number of entries (default: 50)")
     .option("--before <cursor>", "for history: continue from the `next` of an earlier page")
@@ -38,6 +38,8 @@ export function addQuery(program: Command): void {
       const { json } = options;
       if (subject === "account") return printResult(await provenAccount(name, options), { json });
       if (subject === "history") return printResult(await history(name, options), { json });
+      // It loads a native addon, which no other query needs.
+      if (subject === "beaten") return printResult(await (await import("./beaten.ts")).provenBeaten(name, options), { json });
       const kind = SUBJECTS[subject];
       if (kind?.needs !== undefined && name === undefined) throw new CommandFailure("usage", `query ${subject} needs ${kind.needs}`);
       const path = kind?.path(encodeURIComponent(name ?? "")) ?? "";

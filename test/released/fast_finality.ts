@@ -13,7 +13,8 @@ async function payFast({ node, chainId, buyer, venue }): Promise<{ readonly hash
   const payer = today.createTrader({ checkpoint: "genesis", deadlineMs: 120_000, rpc: node.rpc, chainId, account: buyer });
   const paid = { hash: "", height: 0 };
   await until("a block is final by an FC", async () => {
-    const { hash, status } = await payer.send([today.transfer({ to: venue.id, asset: FEE_ASSET, amount: 1n })]);
+    const { status } = await payer.send([today.transfer({ to: venue.id, asset: FEE_ASSET, amount: 1n })]);
+    const [hash] = (await node.rpc.blockTransactions(status.height)).value;
     Object.assign(paid, { hash, height: status.height });
     return kindOf((await node.rpc.certificate(paid.height)).value) === "fastVote";
   });

@@ -86,6 +86,7 @@ export interface ClusterOptions {
   readonly weights?: readonly number[];
   /** Nodes that follow and never sign, after the validators. Only over the ledger. */
   readonly observers?: number;
+  readonly finality?: "fast" | "standard";
   readonly delayMs?: readonly [number, number];
   readonly config?: Partial<ReplicaConfig>;
   /** Left out: nobody starts before `restart`. */
@@ -190,6 +191,7 @@ function worldOf({
   ledger,
   answerBytesMax,
   world,
+  finality,
 }: ClusterOptions): World {
   const plan = scenario("test", {
     seed,
@@ -198,6 +200,7 @@ function worldOf({
     protocol: { syncMs: [0, 0], ...(answerBytesMax === undefined ? {} : { answerBytesMax }) },
     application: ledger === undefined ? "null" : "ledger",
     workload: { clients: 0 },
+    ...(finality === "fast" ? { finality } : {}),
     ...(ledger?.sealing === undefined ? {} : { sealing: ledger.sealing }),
     ...(observers === 0 ? {} : { builders: Array.from({ length: observers }, () => ({})) }),
   }).build();

@@ -5,6 +5,7 @@ import { ENDING_HEADERS } from "../blocks/block.ts";
 import { type Codec, defineCodec, ssz } from "../codec.ts";
 import { VALIDATORS_MAX } from "../limits.ts";
 import type { SignedHeader } from "./evidence.ts";
+import { Signers } from "./validator_set.ts";
 import {
   type Ballot,
   ballotFromSsz,
@@ -24,6 +25,10 @@ export interface BeatenProof {
   /** Empty, or the header of the beaten block and then another one that its proposer signed for the view. */
   readonly headers: readonly SignedHeader[];
 }
+
+/** The validators that the proof counts against the block, ascending. */
+export const signersAgainst = ({ votes, headers }: BeatenProof): readonly number[] =>
+  Signers.indices(Signers.of([...votes.map(({ validator }) => validator), ...headers.map(({ header }) => header.proposer)]));
 
 const signedHeaderType = ssz.container({ header: ENDING_HEADERS.type, signature: ssz.bytes(64) }, "SignedHeader");
 const beatenProofType = ssz.container(

@@ -95,7 +95,9 @@ export class ChainView {
       const closing = isClosing(header) ? this.closingOf(header.epoch) : undefined;
       if (closing !== undefined) return { ...closing, headers: [...headers, ...closing.headers] };
       headers.push(header);
-      if (entry.certificate.ballot.blockHash === entry.blockHash) return { set, headers, certificate: entry.certificate };
+      // FF14: a bridge takes no FC.
+      const { kind, blockHash } = entry.certificate.ballot;
+      if (kind === "commit" && blockHash === entry.blockHash) return { set, headers, certificate: entry.certificate };
     }
     return undefined;
   }

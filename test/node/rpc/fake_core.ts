@@ -122,6 +122,7 @@ export function fakeCore(change: Partial<NodeCore> = {}): NodeCore {
     },
     submit: async (transactions) => transactions.map(() => ({ hash: HASH, refusal: undefined })),
     closed: undefined,
+    beatenProof: () => undefined,
     urgentPastLimit: () => 0,
     transaction: () => ({ status: "unknown", refusal: undefined }),
     waitForFinal: async () => undefined,

@@ -1,0 +1,78 @@
+/** FF14 on simulated clusters: a chain with fast finality keeps making what earlier clients need. */
+
+import t from "tap";
+import { FAST_RUN_MS_MAX } from "../../../consensus/pacemaker.ts";
+import { createCertifiedAccounts } from "../../../node/rpc/readers/certified_accounts.ts";
+import { payloadOf } from "../../support/chain.ts";
+import { createCluster, keepBusy, TEST_CONFIG } from "../../support/cluster.ts";
+import { certificate, header } from "./fake_core.ts";
+
+const HOUR_MS = 3_600_000;
+const isCommitted = ({ blockHash, certificate: { ballot } }) => ballot.kind === "commit" && ballot.blockHash === blockHash;
+
+function start(options = {}, consensus = {}) {
+  const config = { consensus: { ...TEST_CONFIG.consensus, heartbeatMs: HOUR_MS, ...consensus } };
+  const cluster = createCluster({ count: 4, seed: 3, finality: "fast", config, ...options });
+  cluster.run({ forMs: 600 });
+  return { cluster, node: cluster.nodes[0] };
+}
+
+t.test("FF14: with an hourly heartbeat, a slow load and its end get CCs without a lost view, and then the chain rests", async (t) => {
+  const { cluster, node } = start();
+  for (let count = 0; count < 8; count++) {
+    cluster.submit(0, payloadOf(`payment ${count}`));
+    cluster.run({ forMs: 900 });
+  }
+  cluster.run({ forMs: 60_000 });
+  const blocks = node.finalized;
+  const fast = blocks.filter((block) => !isCommitted(block));
+  const waitsMs = fast.map(({ header }) => blocks.slice(header.height).find(isCommitted)?.header.timeMs - header.timeMs);
+  t.ok(fast.length >= 7);
+  t.ok(Math.max(...waitsMs) < FAST_RUN_MS_MAX + 100, `${waitsMs}`);
+  t.equal(blocks.map(({ header }) => header.transactionCount).join(""), "011101110110", "transactions by block");
+  t.equal(blocks.at(-1).header.view, blocks.length);
+});
+
+t.test("FF14: leaders name every multiple of 16, but only with fast finality", async (t) => {
+  function namedWith(finality: string): number[] {
+    const { cluster, node } = start({ count: 7, delayMs: [1, 30], finality });
+    keepBusy(cluster);
+    cluster.run({ forMs: 60_000, until: () => node.finalized.length >= 90 });
+    return [16, 32, 48, 64, 80].map(
+      (multiple) => node.finalized.find(({ header }) => header.executedHeight >= multiple).header.executedHeight,
+    );
+  }
+  t.same(namedWith("fast"), [16, 32, 48, 64, 80]);
+  t.notSame(namedWith("standard"), [16, 32, 48, 64, 80]);
+});
+
+t.test("FF14: a page of headers ends at a CC if it has one", async (t) => {
+  const { cluster, node } = start();
+  keepBusy(cluster);
+  cluster.run({ forMs: 60_000, until: () => node.finalized.length >= 25 });
+  const proofFrom = (fromHeight: number) => cluster.answerOf(node, { type: "headers", fromHeight, last: undefined }).certificate.ballot;
+  const { height } = node.finalized.findLast(isCommitted).header;
+  t.hasStrict(proofFrom(2), { kind: "commit", height });
+  t.hasStrict(proofFrom(height + 1), { kind: "fastVote" });
+});
+
+t.test("FF14: the newest state under a CC is kept beside the newest of all", async (t) => {
+  let height = 0;
+  const accounts = createCertifiedAccounts(
+    () => ({ height, count: 1 }),
+    () => true,
+  );
+  /** Executes up to `to` in one step. Returns the heights that are proven with and without `fast`. */
+  function execute(to: number, executedHeight: number, kind: string) {
+    while (height < to) accounts.noteExecuted(++height, 10 * height);
+    const ballot = { ...certificate.ballot, kind };
+    const block = { blockHash: ballot.blockHash, header: { ...header, executedHeight }, certificate: { ...certificate, ballot } };
+    accounts.noteFinal([block], 10 * height);
+    return [accounts.encoded({ fast: 1 })?.frozen.height, accounts.encoded()?.frozen.height];
+  }
+  execute(1, 0, "commit");
+  t.strictSame(execute(2, 1, "fastVote"), [1, undefined]);
+  t.same(execute(3, 1, "commit"), [1, 1], "a CC over a header that names the same state");
+  t.same(execute(4, 3, "fastVote"), [3, 1]);
+  t.same(execute(18, 16, "commit"), [16, 16], "no step ended at 16");
+});
