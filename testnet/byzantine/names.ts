@@ -1,14 +1,14 @@
 /** Reads strategy names on the command line, where any spelling and any unambiguous prefix will do. */
 
 import { CommandFailure } from "../../node/command/failure.ts";
-import { STRATEGIES, type StrategyName } from "../../simulator/scenario/manifest.ts";
+import { FAST_STRATEGIES, STRATEGIES, type StrategyName } from "../../simulator/scenario/manifest.ts";
 import { snakeCase, suggestionFor } from "../../simulator/scenario/spelling.ts";
 
 /** Ends all strategies of a validator. */
 export const HONEST = "honest";
 
 /** A prefix that also fits an older strategy keeps meaning that one, as scripts expect. */
-const LATER_STRATEGIES: readonly StrategyName[] = ["wrongCommits", "lyingChecker", "silentChecker"];
+const LATER_STRATEGIES: readonly StrategyName[] = ["wrongCommits", "lyingChecker", "silentChecker", ...FAST_STRATEGIES];
 
 /** The spelling in `status`, which scripts may match. */
 export const typedName = (name: StrategyName): string => snakeCase(name);

@@ -107,6 +107,7 @@ function hookHandlers(handlers: NetworkHandlers, { passage, indexOf, claims }: A
     if (sender.type === "validator") return sender.validator;
     return sender.type === "relay" ? indexOf(sender.peer) : undefined;
   };
+  let requestCount = 0;
   return {
     ...handlers,
     onMessage(sender, message) {
@@ -122,11 +123,13 @@ function hookHandlers(handlers: NetworkHandlers, { passage, indexOf, claims }: A
     },
     async onRequest(sender, request) {
       const from = indexOfSender(sender);
-      const [seen] = passage.incoming({ type: "request", requestId: 0, request }, from);
+      // A strategy tells by this number which request a response belongs to.
+      const requestId = requestCount++;
+      const [seen] = passage.incoming({ type: "request", requestId, request }, from);
       if (seen?.type !== "request") return never();
       const response = await handlers.onRequest(sender, seen.request);
       if (from === undefined) return response;
-      const answer = passage.outgoing({ type: "response", requestId: 0, response }, from)[0];
+      const answer = passage.outgoing({ type: "response", requestId, response }, from)[0];
       if (answer?.message.type !== "response") return never();
       if (answer.delayMs > 0) await new Promise((resolve) => setTimeout(resolve, answer.delayMs));
       return answer.message.response;

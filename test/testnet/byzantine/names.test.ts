@@ -10,6 +10,7 @@ t.test("strategiesOf: each name in any spelling, a beginning that says enough, l
   t.same(strategiesOf("Equivocating-Leader"), ["equivocatingLeader"]);
   t.same(strategiesOf("equi,double,equi"), ["equivocatingLeader", "doubleVote"]);
   t.same(strategiesOf("silent,silent_c"), ["silentLeader", "silentChecker"], "a prefix keeps its meaning");
+  t.same(strategiesOf("ke,kee"), ["keygenCheating", "keepEverything"]);
   t.same(strategiesOf("honest"), []);
 });
 
