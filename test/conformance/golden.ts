@@ -64,6 +64,7 @@ import { syncRequestCodec } from "../../types/sync/sync_request.ts";
 import { attestationCodec } from "../../types/transactions/attestation.ts";
 import { batchCodec } from "../../types/transactions/batch.ts";
 import { signedTransactionCodec, transactionPayloadCodec } from "../../types/transactions/transaction.ts";
+import { beatenProofCodec } from "../../types/votes/beaten_proof.ts";
 import { evidenceCodec } from "../../types/votes/evidence.ts";
 import { heldSignaturesCodec } from "../../types/votes/held_signatures.ts";
 import { safetyRecordCodec } from "../../types/votes/safety_record.ts";
@@ -72,6 +73,7 @@ import { validatorSetCodec } from "../../types/votes/validator_set.ts";
 import { certificateCodec, signedVoteCodec } from "../../types/votes/vote.ts";
 import * as building from "./bid_samples.ts";
 import * as epochs from "./epoch_samples.ts";
+import * as fast from "./fast_samples.ts";
 import { handoverMessage, keygenMessages } from "./keygen_samples.ts";
 import * as modules from "./module_samples.ts";
 import { modulesGolden } from "./modules_golden.ts";
@@ -101,8 +103,8 @@ export const GOLDEN_CODECS: readonly GoldenCodec[] = [
   codecCases(bidCodec, building.bids),
   codecCases(offeredBidCodec, building.offeredBids),
   codecCases(bundleContentCodec, building.bundleContents),
-  codecCases(signedVoteCodec, samples.signedVotes),
-  codecCases(certificateCodec, samples.certificates),
+  codecCases(signedVoteCodec, [...samples.signedVotes, ...fast.votes]),
+  codecCases(certificateCodec, [...samples.certificates, ...fast.aggregates]),
   codecCases(evidenceCodec, [...samples.evidence, epochs.endingEvidence]),
   codecCases(validatorSetCodec, [samples.validatorSet, epochs.seatedSet]),
   codecCases(firstGenesisCodec, [samples.genesis]),
@@ -121,7 +123,8 @@ export const GOLDEN_CODECS: readonly GoldenCodec[] = [
   codecCases(subaccountProofCodec, [samples.subaccountProof]),
   codecCases(receiptProofCodec, [samples.receiptProof]),
   codecCases(orderProofCodec, [samples.orderProof]),
-  codecCases(safetyRecordCodec, samples.safetyRecords),
+  codecCases(safetyRecordCodec, [...samples.safetyRecords, fast.record]),
+  codecCases(beatenProofCodec, fast.beatenProofs),
   codecCases(transactionPayloadCodec, [samples.payload]),
   codecCases(signedTransactionCodec, [samples.signedTransaction]),
   codecCases(transactionBatchCodec, [samples.transactionBatch]),
@@ -200,7 +203,7 @@ function signing() {
   return {
     tags: TAGS,
     domain,
-    ballots: [samples.voteBallot, samples.commitBallot, samples.timeout].map((ballot) => ({
+    ballots: [samples.voteBallot, samples.commitBallot, samples.timeout, ...fast.ballots].map((ballot) => ({
       ballot,
       bytes: ballotSigningBytes(domain, ballot),
     })),

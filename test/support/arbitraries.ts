@@ -95,7 +95,7 @@ export const blockHeaders: fc.Arbitrary<BlockHeader> = record({
   executedHeight: Height.of(Math.max(0, header.height - behind)),
 }));
 
-const voteKinds = fc.constantFrom<VoteKind>("vote", "commit", "timeout");
+const voteKinds = fc.constantFrom<VoteKind>("vote", "commit", "timeout", "fastVote", "keep");
 
 function ballotsOf(kinds: fc.Arbitrary<VoteKind>): fc.Arbitrary<Ballot> {
   return record({ kind: kinds, epoch: epochs, view: views, height: integersFrom(1).map(Height.of), blockHash: hashes<BlockHash>() }).map(
@@ -113,10 +113,10 @@ function certificatesOf(kinds: fc.Arbitrary<VoteKind>): fc.Arbitrary<Certificate
 }
 
 export const certificates: fc.Arbitrary<Certificate> = certificatesOf(voteKinds);
-const commitCertificates = certificatesOf(fc.constant("commit"));
+const commitCertificates = certificatesOf(fc.constantFrom("commit", "fastVote"));
 
 const justifications: fc.Arbitrary<Justification> = record({
-  parentCertificate: fc.option(certificatesOf(fc.constant("vote")), { nil: undefined }),
+  parentCertificate: fc.option(certificatesOf(fc.constantFrom("vote", "fastVote", "keep")), { nil: undefined }),
   timeoutCertificates: fc.array(certificatesOf(fc.constant("timeout")), { maxLength: 3 }),
 });
 
@@ -208,6 +208,12 @@ export const evidences: fc.Arbitrary<Evidence> = fc.oneof(
   record({ type: fc.constant("doubleVote" as const), first: signedVotes, second: signedVotes }),
   record({ type: fc.constant("doubleProposal" as const), first: signedHeaders, second: signedHeaders }),
 );
+
+export const beatenProofs = record({
+  ballot: ballotsOf(fc.constant("fastVote")),
+  votes: fc.array(signedVotes, { maxLength: 4 }),
+  headers: fc.option(fc.tuple(signedHeaders, signedHeaders), { nil: [] }),
+});
 
 const names = fc.array(fc.integer({ min: 0x20, max: 0x7e }), { minLength: 1, maxLength: 64 }).map((codes) => String.fromCharCode(...codes));
 

@@ -43,6 +43,7 @@ import { syncRequestCodec } from "../../types/sync/sync_request.ts";
 import { attestationCodec } from "../../types/transactions/attestation.ts";
 import { batchCodec } from "../../types/transactions/batch.ts";
 import { signedTransactionCodec, transactionPayloadCodec } from "../../types/transactions/transaction.ts";
+import { beatenProofCodec } from "../../types/votes/beaten_proof.ts";
 import { evidenceCodec } from "../../types/votes/evidence.ts";
 import { heldSignaturesCodec } from "../../types/votes/held_signatures.ts";
 import { safetyRecordCodec } from "../../types/votes/safety_record.ts";
@@ -134,6 +135,7 @@ export const CODECS: readonly WireType[] = [
   wireType(receiptProofCodec, markets.receiptProofs),
   wireType(orderProofCodec, markets.orderProofs),
   wireType(safetyRecordCodec, arbitraries.safetyRecords),
+  wireType(beatenProofCodec, arbitraries.beatenProofs),
   wireType(transactionPayloadCodec, arbitraries.transactionPayloads),
   wireType(signedTransactionCodec, arbitraries.signedTransactions),
   wireType(transactionBatchCodec, arbitraries.transactionBatches),

@@ -40,61 +40,61 @@ export function emptySafetyRecord(epoch: Epoch, view: View): SafetyRecord {
   };
 }
 
-const safetyRecordType = ssz.container(
-  {
-    epoch: ssz.uint64,
-    view: ssz.uint64,
-    proposedHash: ssz.bytes(32),
-    votedHash: ssz.bytes(32),
-    votedHeight: ssz.uint64,
-    committedHash: ssz.bytes(32),
-    committedHeight: ssz.uint64,
-    hasTimedOut: ssz.uint8,
-    admittedBy: ssz.list(certificateType, 1),
-  },
-  "SafetyRecord",
-);
+const fields = {
+  epoch: ssz.uint64,
+  view: ssz.uint64,
+  proposedHash: ssz.bytes(32),
+  votedHash: ssz.bytes(32),
+  votedHeight: ssz.uint64,
+  committedHash: ssz.bytes(32),
+  committedHeight: ssz.uint64,
+  hasTimedOut: ssz.uint8,
+  admittedBy: ssz.list(certificateType, 1),
+};
+const safetyRecordType = ssz.container(fields, "SafetyRecord");
+const BYTES_MAX = 1 + 8 * 4 + 32 * 3 + 1 + 4 + CERTIFICATE_BYTES;
 
-const FAST_VOTE_VERSION = 2;
+type RecordSsz = ReturnType<typeof safetyRecordType.defaultValue>;
 
-const codecOf = (version: number): Codec<SafetyRecord> =>
-  defineCodec({
-    name: "SafetyRecord",
-    version,
-    type: safetyRecordType,
-    bytesMax: 1 + 8 * 4 + 32 * 3 + 1 + 4 + CERTIFICATE_BYTES,
-    toSsz: (record: SafetyRecord) => ({
-      ...record,
-      proposedHash: hashToBytes(record.proposedHash),
-      votedHash: hashToBytes(record.votedHash),
-      committedHash: hashToBytes(record.committedHash),
-      hasTimedOut: record.hasTimedOut ? 1 : 0,
-      admittedBy: record.admittedBy === undefined ? [] : [certificateToSsz(record.admittedBy)],
-    }),
-    fromSsz: (value) => {
-      const inner = value.admittedBy[0];
-      const admittedBy = inner === undefined ? undefined : certificateFromSsz(inner);
-      if (value.hasTimedOut > 1 || (inner !== undefined && admittedBy === undefined)) return undefined;
-      const votedHash = hashFromBytes<BlockHash>(value.votedHash);
-      if (version === FAST_VOTE_VERSION && votedHash === ZERO_HASH) return undefined;
-      return {
-        epoch: Epoch.of(value.epoch),
-        view: View.of(value.view),
-        proposedHash: hashFromBytes<BlockHash>(value.proposedHash),
-        votedHash,
-        votedHeight: Height.of(value.votedHeight),
-        ...(version === FAST_VOTE_VERSION && { isVoteFast: true as const }),
-        committedHash: hashFromBytes<BlockHash>(value.committedHash),
-        committedHeight: Height.of(value.committedHeight),
-        hasTimedOut: value.hasTimedOut === 1,
-        admittedBy,
-      };
-    },
-  });
+const toSsz = (record: SafetyRecord): RecordSsz => ({
+  ...record,
+  proposedHash: hashToBytes(record.proposedHash),
+  votedHash: hashToBytes(record.votedHash),
+  committedHash: hashToBytes(record.committedHash),
+  hasTimedOut: record.hasTimedOut ? 1 : 0,
+  admittedBy: record.admittedBy === undefined ? [] : [certificateToSsz(record.admittedBy)],
+});
 
-/** FF10: the version says whether the vote was fast. An older release would time out after that vote, and refuses the record instead. */
+function fromSsz(value: RecordSsz): SafetyRecord | undefined {
+  const inner = value.admittedBy[0];
+  const admittedBy = inner === undefined ? undefined : certificateFromSsz(inner);
+  if (value.hasTimedOut > 1 || (inner !== undefined && admittedBy === undefined)) return undefined;
+  return {
+    epoch: Epoch.of(value.epoch),
+    view: View.of(value.view),
+    proposedHash: hashFromBytes<BlockHash>(value.proposedHash),
+    votedHash: hashFromBytes<BlockHash>(value.votedHash),
+    votedHeight: Height.of(value.votedHeight),
+    committedHash: hashFromBytes<BlockHash>(value.committedHash),
+    committedHeight: Height.of(value.committedHeight),
+    hasTimedOut: value.hasTimedOut === 1,
+    admittedBy,
+  };
+}
+
+/** FF10: only a record with a fast vote has version 2. An older release would time out after that vote, and refuses the record instead. */
 export const safetyRecordCodec: Codec<SafetyRecord> = eitherCodec({
-  earlier: codecOf(1),
-  later: codecOf(FAST_VOTE_VERSION),
+  earlier: defineCodec({ name: "SafetyRecord", version: 1, type: safetyRecordType, bytesMax: BYTES_MAX, toSsz, fromSsz }),
+  later: defineCodec({
+    name: "SafetyRecord",
+    version: 2,
+    type: ssz.container({ ...fields, isVoteFast: ssz.uint8 }, "FastSafetyRecord"),
+    bytesMax: BYTES_MAX + 1,
+    toSsz: (record: SafetyRecord) => ({ ...toSsz(record), isVoteFast: 1 }),
+    fromSsz: (value): SafetyRecord | undefined => {
+      const record = fromSsz(value);
+      return record === undefined || record.votedHash === ZERO_HASH || value.isVoteFast !== 1 ? undefined : { ...record, isVoteFast: true };
+    },
+  }),
   needsLater: ({ isVoteFast }) => isVoteFast === true,
 });

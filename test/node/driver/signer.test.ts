@@ -35,7 +35,7 @@ const newSigner = (): Signer => createSigner({ domain, self: ValidatorIndex.of(0
 const A = "aa".repeat(32) as BlockHash;
 const B = "bb".repeat(32) as BlockHash;
 
-const ballot = (kind: "vote" | "commit", view: number, blockHash: BlockHash): Ballot => ({
+const ballot = (kind: Ballot["kind"], view: number, blockHash: BlockHash): Ballot => ({
   kind,
   epoch: Epoch.ZERO,
   view: View.of(view),
@@ -116,6 +116,15 @@ t.test("R5, R9: createSigner, vote and timeout of one view in any order, and aga
   t.same(restarted.signVote(ballot("vote", 5, A)), first);
 });
 
+t.test("FF6: createSigner, keeps for several blocks after a fast vote or a timeout, each get their own signature", async (t) => {
+  for (const first of [ballot("fastVote", 5, A), timeout(5)]) {
+    const signer = newSigner();
+    signer.signVote(first);
+    for (const keep of [A, B, A].map((block) => ballot("keep", 5, block)))
+      t.same(signer.signVote(keep).signature, bls.sign(blsSecretKey, ballotSigningBytes(domain, keep)));
+  }
+});
+
 t.test("createSigner: views older than its memory, are refused", async (t) => {
   const signer = newSigner();
   for (let view = 1; view <= 1_030; view++) signer.signVote(timeout(view));
@@ -131,9 +140,9 @@ t.test("createSigner: after stop, nothing is signed", async (t) => {
   t.throws(() => signer.signProposal(proposal(2, A)), /the signer is stopped/);
 });
 
-t.test("R8: createSigner, any sequence of requests, what it signed never contradicts itself", async (t) => {
+t.test("R8, FF11: createSigner, any sequence of requests, what it signed never contradicts itself", async (t) => {
   const request = fc.record({
-    kind: fc.constantFrom("vote", "commit", "timeout"),
+    kind: fc.constantFrom("vote", "commit", "timeout", "fastVote", "keep"),
     view: fc.integer({ min: 1, max: 3 }),
     block: fc.constantFrom(A, B),
   });
@@ -143,7 +152,7 @@ t.test("R8: createSigner, any sequence of requests, what it signed never contrad
       const signer = newSigner();
       const signed: Ballot[] = [];
       for (const { kind, view, block } of requests) {
-        const wanted = kind === "timeout" ? timeout(view) : ballot(kind as "vote" | "commit", view, block);
+        const wanted = kind === "timeout" ? timeout(view) : ballot(kind, view, block);
         try {
           signed.push(signer.signVote(wanted).ballot);
         } catch (error) {
@@ -159,6 +168,8 @@ t.test("R8: createSigner, any sequence of requests, what it signed never contrad
 /** The rules again, stated on pairs. */
 function contradicts(one: Ballot, other: Ballot): boolean {
   if (one.view !== other.view) return false;
-  if (one.kind === "timeout") return other.kind === "commit";
-  return other.kind !== "timeout" && one.blockHash !== other.blockHash;
+  if (one.kind === "timeout") return other.kind === "commit" || other.kind === "fastVote";
+  if (one.kind === "keep") return other.kind === "commit";
+  if (one.kind === "vote" && other.kind === "fastVote") return true;
+  return other.kind !== "timeout" && other.kind !== "keep" && one.blockHash !== other.blockHash;
 }
