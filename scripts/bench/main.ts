@@ -13,6 +13,7 @@ import { calibrate } from "./calibration.ts";
 import { CLUSTER_BENCHES } from "./cluster.ts";
 import { describeComparison, ROWS } from "./comparison.ts";
 import { COMPONENT_BENCHES, figuresOf } from "./components.ts";
+import { FAST_FINALITY_BENCHES } from "./fast_finality_bench.ts";
 import { FLOOD_BENCH } from "./flood_bench.ts";
 import { FLOODED_PERPS_BENCH } from "./flooded_perps.ts";
 import { Interrupted } from "./harness.ts";
@@ -21,7 +22,15 @@ import { RECOVERY_BENCHES } from "./recovery.ts";
 import { describeReport, type Figure, machineLineOf, type Report, reportJson, type Section, writeReport } from "./report.ts";
 import { SEALED_CLUSTER_BENCH } from "./sealed_cluster.ts";
 
-const CLUSTERS = [...CLUSTER_BENCHES, SEALED_CLUSTER_BENCH, BUILT_CLUSTER_BENCH, FLOOD_BENCH, FLOODED_PERPS_BENCH, ...RECOVERY_BENCHES];
+const CLUSTERS = [
+  ...CLUSTER_BENCHES,
+  SEALED_CLUSTER_BENCH,
+  BUILT_CLUSTER_BENCH,
+  FLOOD_BENCH,
+  FLOODED_PERPS_BENCH,
+  ...RECOVERY_BENCHES,
+  ...FAST_FINALITY_BENCHES,
+];
 const NAMES = ["calibration", ...[...COMPONENT_BENCHES, ...CLUSTERS, ...PROCESSOR_PLANS].map(({ name }) => name)];
 const ROW_NAMES = ROWS.map(({ name }) => name);
 const VALIDATORS = { name: "--validators", min: 4, max: 16, fallback: 4 } as const;

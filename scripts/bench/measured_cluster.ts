@@ -4,6 +4,7 @@ import { statSync } from "node:fs";
 import { dirname, join } from "node:path";
 import process from "node:process";
 import { setTimeout } from "node:timers/promises";
+import type { FinalityChoice } from "../../node/command/finality_option.ts";
 import { commandLineOf, OWN_RUNTIME, PROJECT_ROOT } from "../../node/command/runtimes.ts";
 import { loadBlsSuite } from "../../node/machine/bls_suite.ts";
 import { loadSealingSuite } from "../../node/machine/sealing_suite.ts";
@@ -17,8 +18,10 @@ import { assert } from "../../types/assert.ts";
 import type { SealingKey } from "../../types/sealing/sealing.ts";
 import { inDirectory, untilInterrupted } from "./harness.ts";
 
-export interface MeasuredClusterPlan extends SignaturesChoice {
+export interface MeasuredClusterPlan extends SignaturesChoice, FinalityChoice {
   readonly validators: number;
+  /** So many of them are stopped before the work begins. */
+  readonly down?: number | undefined;
   readonly application: ApplicationName;
   readonly accounts: number;
 }
@@ -73,7 +76,9 @@ export function withMeasuredCluster<Result>(
         const pause = (ms: number): Promise<void> => setTimeout(ms, undefined, { signal });
         const waiting = { files, targets: () => validators, nowMs: () => performance.now(), pause };
         const sealingKey = plan.application === "null" ? undefined : await waitForSealingKey(waiting);
-        return await work({ files, validators, sealingKey, signal });
+        const { down = 0 } = plan;
+        for (const { validator } of validators.slice(0, down)) await supervisor.stop(validator, STOP_DEADLINE_MS);
+        return await work({ files, validators: validators.slice(down), sealingKey, signal });
       } catch (error) {
         // Clients notice a crash first, but its report says more.
         await setTimeout(CRASH_REPORT_MS);

@@ -14,7 +14,7 @@ import { assert } from "../../types/assert.ts";
 import { Height } from "../../types/ids.ts";
 import { SEALED_EXPIRY_HEIGHTS_MAX } from "../../types/limits.ts";
 import { type ClosedLoop, type FinalBlock, startClosedLoop } from "./closed_loop.ts";
-import { type MeasuredCluster, withMeasuredCluster } from "./measured_cluster.ts";
+import { type MeasuredCluster, type MeasuredClusterPlan, withMeasuredCluster } from "./measured_cluster.ts";
 import { type MeasuredWindow, processorFiguresOf } from "./processor_figures.ts";
 import type { Figure } from "./report.ts";
 import { readThreadTimes, type ThreadUsage, usageBetween } from "./thread_times.ts";
@@ -32,8 +32,7 @@ export interface ProcessorPlan extends SignaturesChoice {
   readonly rate?: number;
 }
 
-export interface ProcessorRun {
-  readonly validators: number;
+export interface ProcessorRun extends Pick<MeasuredClusterPlan, "validators" | "down" | "finality"> {
   readonly warmUpMs: number;
   readonly measuredMs: number;
 }
@@ -41,13 +40,22 @@ export interface ProcessorRun {
 const KIB = 1_024;
 const TRANSFERS = { kind: "transfers", operations: 1, requests: 32, requestBytes: 32 * KIB } as const;
 
+export const VIEWS_PLAN: ProcessorPlan = {
+  name: "cpu-views",
+  about: "20 transfers per second",
+  ...TRANSFERS,
+  requests: 16,
+  requestBytes: 1,
+  rate: 20,
+};
+
 export const PROCESSOR_PLANS: readonly ProcessorPlan[] = [
   { name: "cpu-payloads", about: "payloads of 512 bytes", kind: "payloads", operations: 1, requests: 64, requestBytes: 124 * KIB },
   { name: "cpu-transfers", about: "signed transfers", ...TRANSFERS },
   { name: "cpu-shared", about: "signed transfers with shared signature checks", ...TRANSFERS, signatures: "shared" },
   { name: "cpu-operations", about: "transactions of 64 transfers", ...TRANSFERS, operations: 64, requestBytes: 124 * KIB },
   { name: "cpu-sealed", about: "sealed transfers", kind: "sealed", operations: 1, requests: 24, requestBytes: 12 * KIB },
-  { name: "cpu-views", about: "20 transfers per second", ...TRANSFERS, requests: 16, requestBytes: 1, rate: 20 },
+  VIEWS_PLAN,
 ];
 
 /** SP17: until then a view costs up to twice as much. */
@@ -66,13 +74,15 @@ const BLOCKS_DEADLINE_MS = 10_000;
 export function measureProcessorTime(plan: ProcessorPlan, run: ProcessorRun): Promise<Figure[]> {
   const application = plan.kind === "payloads" ? "null" : "ledger";
   const { signatures } = plan;
-  return withMeasuredCluster({ validators: run.validators, application, signatures, accounts: SENDERS }, async (cluster) => {
+  const { validators, down, finality } = run;
+  return withMeasuredCluster({ validators, down, finality, application, signatures, accounts: SENDERS }, async (cluster) => {
+    const lanes = cluster.validators.length;
     let loop: ClosedLoop | undefined;
     let heightBefore = 0;
     const source = await sourceOf(plan, cluster, () => Math.max(heightBefore, loop?.height ?? 0));
-    const stock = createStock(source, { lanes: run.validators, requestBytes: plan.requestBytes });
-    const clients = Math.ceil(plan.requests / run.validators);
-    const intervalMs = plan.rate === undefined ? 0 : (1_000 * clients * run.validators) / plan.rate;
+    const stock = createStock(source, { lanes, requestBytes: plan.requestBytes });
+    const clients = Math.ceil(plan.requests / lanes);
+    const intervalMs = plan.rate === undefined ? 0 : (1_000 * clients * lanes) / plan.rate;
     const options = { targets: cluster.validators, clients, intervalMs, batch: stock.take, signal: cluster.signal };
     loop = startClosedLoop(options);
     await loop.pause(run.warmUpMs);
