@@ -36,7 +36,7 @@ import { PENDING_STATES } from "./tables/record_layout.ts";
 import { GroupExecutor } from "./transactions/group_executor.ts";
 import { releasePending } from "./transactions/operation_executor.ts";
 import { applyFailures } from "./transactions/routing.ts";
-import { type CostTerms, feesOf, gasOf, hidesSpending, spendingOf } from "./transactions/transaction_cost.ts";
+import { type CostTerms, feesOf, gasCounterOf, hidesSpending, spendingOf } from "./transactions/transaction_cost.ts";
 import { NOT_RUN, TransactionExecutor } from "./transactions/transaction_executor.ts";
 import { TransactionReader } from "./transactions/transaction_reader.ts";
 import { Upgrades } from "./upgrades/upgrades.ts";
@@ -75,7 +75,7 @@ export class BlockExecutor {
     this.#groups = new GroupExecutor({ state, runtime, executor: this.transactions, feeAsset: parameters.feeAsset });
     dispatch.queries.fees = (transaction) => feesOf(transaction, terms);
     dispatch.queries.priceRises = () => meter.rises;
-    dispatch.queries.gasCounter = () => (meter.weights.size === 0 ? undefined : (transaction) => gasOf(transaction, terms));
+    dispatch.queries.gasCounter = () => gasCounterOf(meter.weights);
     dispatch.queries.spending = (transaction) => spendingOf(transaction, terms);
     dispatch.queries.hidesSpending = (transaction) => hidesSpending(transaction, terms);
     dispatch.queries.dueTransactions = (holder) => dueTransactionsOf(runtime, state.options.chainId as ChainId, holder);

@@ -126,9 +126,9 @@ class MemoryStoreTwin implements MemoryStore {
   }
 
   recoverBelow(height: Height): void {
-    const { snapshot } = this.#recovered;
-    if (snapshot !== undefined && snapshot.height > height && this.oldestHeight <= 1)
-      this.#recovered = { ...this.#recovered, snapshot: undefined };
+    if ((this.#recovered.snapshot?.height ?? 0) <= height) return;
+    const snapshot = [...this.#disk.snapshots.values()].findLast((each) => each.height <= height);
+    if (snapshot !== undefined || this.oldestHeight <= 1) this.#recovered = { ...this.#recovered, snapshot };
   }
 
   async replaceOperations(operations: readonly OperationEntry[]): Promise<void> {

@@ -214,6 +214,9 @@ export interface BidderChange {
   readonly before: Builder | undefined;
 }
 
+/** FF13: it keeps the weights of the state that it was taken from. */
+export type GasCounter = (transaction: ParsedTransaction) => number;
+
 /** What groups would do if they ran now, one after the other. */
 export interface Simulation {
   readonly height: Height;
@@ -283,7 +286,7 @@ export interface Queries {
   /** FE3: a number that grows whenever a waiting offer may have ceased to cover the present prices. */
   priceRises(): number;
   /** FE13: the gas of an open transaction. Undefined while no operation has more gas than slots: a block's bytes then bound its gas. */
-  gasCounter(): ((transaction: ParsedTransaction) => number) | undefined;
+  gasCounter(): GasCounter | undefined;
   /** The account's bond and terms as a bidder for blocks. Undefined: it is not registered. */
   bidder(account: AccountId): Builder | undefined;
   /** The smallest bond with which an account may bid. It is 0 while the chain takes no bids. */

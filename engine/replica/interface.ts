@@ -10,6 +10,7 @@ import type { Block, BlockHeader, Justification, Proposal, ProposalContents } fr
 import type { BoundaryProof } from "../../types/blocks/boundary.ts";
 import type { BuiltBlock } from "../../types/blocks/builder.ts";
 import type { BuildingMaterial, BundleGroup, Opportunity, SelfBuildReason } from "../../types/blocks/building.ts";
+import type { ValidatedBlock } from "../../types/blocks/verdict.ts";
 import type { HashColumn } from "../../types/collections/hash_column.ts";
 import type { Sequence } from "../../types/collections/sequence.ts";
 import type {
@@ -211,6 +212,8 @@ export type ReplicaEffect =
   | { readonly type: "ordered"; readonly blocks: readonly OrderedBlock[]; readonly isUnproven?: true }
   /** SP14: this final block is executed, and not stored as final yet. `finalized` names it again, with a checked CC. */
   | { readonly type: "executed"; readonly block: ExecutedBlock }
+  /** FF13: our verdict on a block with a transaction or a bid, for logs and checkers. */
+  | ({ readonly type: "validated" } & ValidatedBlock)
   /** All of the block's sealed lane is open. Once per block that has one; final or not. */
   | { readonly type: "opened"; readonly blockHash: BlockHash }
   /** SP15: run `findSeed` on each task, off this thread, and feed back `seedsFound` with a result for each. */

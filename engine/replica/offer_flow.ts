@@ -1,6 +1,6 @@
 /** Offers and gas on a chain whose prices move (FE3, FE4, FE13): what the pools may keep, and how much gas a block may hold. */
 
-import type { OfferRule, ParsedTransaction } from "../../types/application.ts";
+import type { GasCounter, OfferRule, ParsedTransaction } from "../../types/application.ts";
 import { BLOCK_GAS_MAX } from "../../types/fees/prices.ts";
 import { BELOW_PRICES } from "../../types/fees/refusals.ts";
 import type { UrgentPool } from "../mempool/urgent_pool.ts";
@@ -38,8 +38,7 @@ export function dropUnderpriced(context: Context): void {
 
 /** FE13: returns a function that takes a transaction's gas from that of one block, or returns false if too little is left. Undefined while
  *  the bytes of a block bound its gas. */
-export function createGasBudget({ application }: Pick<Context, "application">): ((transaction: ParsedTransaction) => boolean) | undefined {
-  const gasOf = application.query("gasCounter");
+export function createGasBudget(gasOf: GasCounter | undefined): ((transaction: ParsedTransaction) => boolean) | undefined {
   if (gasOf === undefined) return undefined;
   let left = BLOCK_GAS_MAX;
   return (transaction) => {
@@ -51,7 +50,7 @@ export function createGasBudget({ application }: Pick<Context, "application">): 
 }
 
 /** FE13: whether the open transactions among these fit the gas of a block. */
-export function fitsBlockGas(context: Pick<Context, "application">, transactions: { slice(): readonly ParsedTransaction[] }): boolean {
-  const take = createGasBudget(context);
+export function fitsBlockGas(gasOf: GasCounter | undefined, transactions: { slice(): readonly ParsedTransaction[] }): boolean {
+  const take = createGasBudget(gasOf);
   return take === undefined || transactions.slice().every(take);
 }

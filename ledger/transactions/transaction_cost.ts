@@ -1,8 +1,8 @@
 /** What a transaction takes from its sender in the fee asset, read from its bytes, for the pools and for block building. It validates nothing and reads no
  *  balance. */
 
-import { NO_FEES, type ParsedTransaction, TRANSACTION_KINDS, type TransactionFees } from "../../types/application.ts";
-import { gasOfSlots } from "../../types/fees/gas.ts";
+import { type GasCounter, NO_FEES, type ParsedTransaction, TRANSACTION_KINDS, type TransactionFees } from "../../types/application.ts";
+import { gasOfSlots, type Weights } from "../../types/fees/gas.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import { LONG_KINDS, SLOT } from "../../types/modules/long_operation.ts";
 import { moduleAccountOf } from "../../types/modules/table_layout.ts";
@@ -39,7 +39,7 @@ export function feesOf(transaction: ParsedTransaction, terms: CostTerms): Transa
   const offered = handler?.envelopeOf?.(transaction).feeMax ?? offerOf(bytes, 0);
   const { meter } = terms;
   if (!meter.isOn) return { fee: feeOf(operationCount, terms), offered };
-  meter.quoteGas(gasOf(transaction, terms), operationCount, "open");
+  meter.quoteGas(gasOf(transaction, meter.weights), operationCount, "open");
   const atFloors = BigInt(meter.floorCost);
   return meter.hasTargets ? { fee: offered, offered, atFloors } : { fee: atFloors, offered };
 }
@@ -54,9 +54,14 @@ export function feeOfOpen(bytes: Uint8Array, start: number, end: number, terms: 
   return BigInt(meter.floorCost);
 }
 
+/** FE13: undefined without weights. */
+export function gasCounterOf(weights: Weights): GasCounter | undefined {
+  return weights.size === 0 ? undefined : (transaction) => gasOf(transaction, weights);
+}
+
 /** FE13: a transaction of a module's own kind has no slots, and a sealed one hides them. */
-export function gasOf({ bytes, operationCount }: ParsedTransaction, { meter }: CostTerms): number {
-  return bytes[0] === TRANSACTION_KINDS.open ? gasOfSlots(bytes, OPERATIONS_AT, bytes.length, meter.weights) : operationCount;
+function gasOf({ bytes, operationCount }: ParsedTransaction, weights: Weights): number {
+  return bytes[0] === TRANSACTION_KINDS.open ? gasOfSlots(bytes, OPERATIONS_AT, bytes.length, weights) : operationCount;
 }
 
 function offerOf(bytes: Uint8Array, start: number): bigint {

@@ -183,6 +183,10 @@ export function createEffects(options: EffectsOptions): (effect: DriverEffect) =
         options.onDiverged(`the state root after height ${height} is ${ours} here, but a quorum certified ${certified}`);
         return undefined;
       }
+      case "validated":
+        if (effect.verdict !== "valid" && effect.verdict !== "later")
+          log.debug({ view: effect.header.view, block: effect.blockHash, verdict: effect.verdict }, "block gets no vote");
+        return undefined;
       case "certified":
         log.trace({ view: effect.view, block: effect.blockHash }, "certified");
         return undefined;

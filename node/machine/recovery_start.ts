@@ -13,6 +13,8 @@ import {
 import type { OperationEntry } from "../../engine/replica/interface.ts";
 import type { Files } from "../../storage/files/files.ts";
 import type { Store, StoreIdentity } from "../../storage/interface.ts";
+import { Height } from "../../types/ids.ts";
+import { EXECUTION_LAG_MAX } from "../../types/limits.ts";
 import { CommandFailure } from "../command/failure.ts";
 import { openFailure, saveFailure } from "../driver/store_errors.ts";
 import type { Logger } from "../operator/logger.ts";
@@ -51,9 +53,7 @@ interface StoreRecoveryOptions extends ReplayOptions {
 
 export async function recoverFromStore(options: StoreRecoveryOptions): Promise<RecoveredReplica> {
   const { store, application, log, directory } = options;
-  const { finalHead } = store.recovered;
-  // A snapshot above the certified height may hold a state that no other node has.
-  if (finalHead !== undefined) store.recoverBelow(certifiedHeightOf({ finalHead, blockAt: (height) => store.blockAt(height) }));
+  chooseSnapshot(store);
   for (const repair of store.recovered.repairs) log.warn({ repair }, "store repaired");
   const { snapshot } = store.recovered;
   const startedMs = performance.now();
@@ -76,6 +76,17 @@ export async function recoverFromStore(options: StoreRecoveryOptions): Promise<R
     log.info({ height: application.height, snapshot: snapshot?.height ?? 0, replayed: result.replayedBlocks, ms }, "recovered");
   }
   return result.recovered;
+}
+
+/** Makes recovery begin at or below the executed height that the final head names. A later snapshot may hold a state that no other node
+ *  has. FF13: the replay then passes through every state that a header above the final head can name. */
+export function chooseSnapshot(store: Pick<Store, "recovered" | "blockAt" | "recoverBelow">): void {
+  const { finalHead } = store.recovered;
+  if (finalHead === undefined) return;
+  const certifiedHeight = certifiedHeightOf({ finalHead, blockAt: (height) => store.blockAt(height) });
+  store.recoverBelow(certifiedHeight);
+  // A pruned store may have no snapshot that old. A block with content looks back only so far (R2).
+  store.recoverBelow(Height.of(Math.max(certifiedHeight, finalHead.height + 1 - EXECUTION_LAG_MAX)));
 }
 
 /** The synchronous, read-only part of recovery: replays the store's final blocks. `derived` holds the operations that the log lacks,

@@ -2,6 +2,8 @@
  *  exceeds its share of the time, and feeds back the first non-empty response. Every request ends in exactly one `response` or
  *  `requestFailed`. */
 
+import { randomInt } from "node:crypto";
+import { hashTransaction } from "../../crypto/hashes.ts";
 import type { ReplicaEffect, ReplicaInput } from "../../engine/replica/interface.ts";
 import { NetworkError } from "../../p2p/errors.ts";
 import type { Network } from "../../p2p/interface.ts";
@@ -37,12 +39,15 @@ export function createSyncClient(options: SyncClientOptions): SyncClient {
   const size = createRequestSize();
   let turn = 0;
 
-  /** The validators, rotated for each request. If none is connected, any peer that has reported its status. */
-  function anyValidators(): PeerKey[] {
+  /** The validators, rotated for each request. If none is connected, any peer that has reported its status. FF13: a single validator
+   *  may hold a block's transactions. They are asked for from a random start, because a rotation that all requests share can give a
+   *  repeated request the same peers every time. */
+  function anyValidators({ type }: SyncRequest): PeerKey[] {
     const known = network.peers.filter(({ status }) => status !== undefined);
     const validators = network.peers.filter(({ validator }) => validator !== undefined);
     const linked = (validators.length > 0 ? validators : known).map(({ peer }) => peer);
-    const start = linked.length === 0 ? 0 : turn++ % linked.length;
+    if (linked.length === 0) return [];
+    const start = type === "transactions" ? randomInt(linked.length) : turn++ % linked.length;
     return [...linked.slice(start), ...linked.slice(0, start)];
   }
 
@@ -60,7 +65,7 @@ export function createSyncClient(options: SyncClientOptions): SyncClient {
 
   async function run(effect: RequestEffect): Promise<void> {
     const { requestId, request } = effect;
-    const candidates = (effect.candidates.length > 0 ? effect.candidates : anyValidators()).slice(0, ATTEMPTS_MAX);
+    const candidates = (effect.candidates.length > 0 ? effect.candidates : anyValidators(request)).slice(0, ATTEMPTS_MAX);
     const endMs = nowMs() + effect.deadlineMs;
     const answered = new AbortController();
     const signal = AbortSignal.any([controller.signal, answered.signal]);
@@ -77,7 +82,7 @@ export function createSyncClient(options: SyncClientOptions): SyncClient {
         if (nowMs() <= dueMs) size.onAnswer();
         else size.onDeadline();
         unhelpful.add(peer);
-        if (isEmptyResponse(response)) empty ??= { from: peer, response };
+        if (isEmptyResponse(response) || isUnasked(request, response)) empty ??= { from: peer, response };
         else finish({ from: peer, response });
       } catch (error) {
         if (answered.signal.aborted) return;
@@ -120,6 +125,13 @@ export function createSyncClient(options: SyncClientOptions): SyncClient {
       controller.abort();
     },
   };
+}
+
+/** FF13: a response with other transactions must not end the request, or a liar could cancel every slow response of an honest peer. One
+ *  wanted transaction is progress, so only the first is hashed. */
+function isUnasked(request: SyncRequest, response: SyncResponse): boolean {
+  const first = response.type === "transactions" ? response.transactions[0] : undefined;
+  return request.type === "transactions" && (first === undefined || !request.hashes.includes(hashTransaction(first)));
 }
 
 async function isOverWithin(work: Promise<void>, ms: number): Promise<boolean> {

@@ -38,6 +38,7 @@ import { createNoForgeryChecker } from "./no_forgery.ts";
 import { createNoHonestAccusedChecker } from "./no_honest_accused.ts";
 import { createNoProgressWithoutQuorumChecker } from "./no_progress_without_quorum.ts";
 import { createOneCertificateChecker } from "./one_certificate.ts";
+import { createOneVerdictChecker } from "./one_verdict.ts";
 import { createOrderedAgainChecker } from "./ordered_again.ts";
 import { createPatienceChecker } from "./patience.ts";
 import { createPoolChecker } from "./pool.ts";
@@ -131,6 +132,7 @@ export function createChangingSetCheckers(given: {
     createByEpochChecker(createSets(cluster, scenario), ofEpoch),
     createAgreementChecker(cluster, createFinalClaims(cluster, { read: () => [] })),
     createStateRootsChecker(cluster, chain),
+    createOneVerdictChecker(cluster),
     createBidsChecker(cluster, { takesBuilders: scenario.builders !== undefined }),
   ];
   return {
@@ -197,6 +199,7 @@ export function createConsensusCheckers({
     createTurnsChecker(cluster, chain),
     createValidityChecker(cluster, { chain, application, protocol }),
     createStateRootsChecker(cluster, chain),
+    ...(isWholeChain ? [createOneVerdictChecker(cluster)] : []),
     createNoProgressWithoutQuorumChecker(cluster),
     ...(isWholeChain ? [createBidsChecker(cluster, { takesBuilders: scenario.builders !== undefined })] : []),
     createBoundsChecker(cluster, scenario),

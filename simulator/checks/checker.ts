@@ -14,6 +14,7 @@ export const INVARIANTS = [
   "oneCertificate",
   "commitExcludesTimeout",
   "validity",
+  "oneVerdict",
   "stateRoots",
   "signedOnce",
   "recordBeforeSignature",

@@ -5,7 +5,7 @@ import { storedAccusations } from "../../engine/replica/epochs/report_flow.ts";
 import type { Durable, Replica } from "../../engine/replica/interface.ts";
 import { createReplica } from "../../engine/replica/replica.ts";
 import type { Keygen } from "../../engine/sealing/keygen/interface.ts";
-import { replayStore } from "../../node/machine/recovery_start.ts";
+import { chooseSnapshot, replayStore } from "../../node/machine/recovery_start.ts";
 import type { Application } from "../../types/application.ts";
 import { assert } from "../../types/assert.ts";
 import { bytesEqual } from "../../types/bytes.ts";
@@ -61,6 +61,7 @@ export function assemble(parts: {
       : { suite: world.suite, keygen, sign: listSignerOf(world, self), config: world.sealing };
   const epochs = world.createEpochs(self, { store: disk.storeId, application, custody: keygen?.custody });
   const genesisTimeMs = TimestampMs.of(GENESIS_TIME_MS);
+  chooseSnapshot(store);
   const { result, derived } = replayStore({
     store,
     application,

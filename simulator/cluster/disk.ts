@@ -50,7 +50,8 @@ export function createSimulatedDisk(identity: StoreIdentity): SimulatedDisk {
   let log: Durable[] = [];
   let store = createMemoryStore({ identity });
   let writing: Durable | undefined;
-  let snapshot: ReplicaSnapshot | undefined;
+  /** Those that the store keeps, oldest first. */
+  let taken: readonly ReplicaSnapshot[] = [];
   let damaged: "bitFlip" | "truncate" | undefined;
   let isRolledBack = false;
   let prunedBelow = 1;
@@ -69,10 +70,10 @@ export function createSimulatedDisk(identity: StoreIdentity): SimulatedDisk {
     const empty = createMemoryStore({ identity });
     store = begin?.(empty) ?? empty;
     for (const durable of log) store.saveNow(durable);
-    if (snapshot !== undefined && store.operation(snapshot.height) === undefined) snapshot = undefined;
-    if (snapshot !== undefined) store.saveSnapshotNow(snapshot);
-    // A copy from before the snapshot is also from before the pruning.
-    if (snapshot === undefined) prunedBelow = 1;
+    taken = taken.filter(({ height }) => store.operation(height) !== undefined);
+    for (const snapshot of taken) store.saveSnapshotNow(snapshot);
+    // A copy from before the snapshots is also from before the pruning.
+    if (taken.length === 0) prunedBelow = 1;
     if (prunedBelow > 1) store.pruneTo(Height.of(prunedBelow));
   }
 
@@ -86,7 +87,7 @@ export function createSimulatedDisk(identity: StoreIdentity): SimulatedDisk {
   /** Drops unsynced execution results. Returns whether there were any, in which case the index is rebuilt. */
   function loseOperations(): boolean {
     const first = Math.max(0, log.length - UNSYNCED_OPERATIONS_SAVES);
-    let floor = snapshot?.height ?? Height.ZERO;
+    let floor = taken.at(-1)?.height ?? Height.ZERO;
     for (const { operations } of log.slice(first)) {
       // If one result of a save has openings, all results of that save are synced.
       if (operations.some(({ openings }) => openings.length > 0)) floor = highest(floor, operations.at(-1)?.height ?? floor);
@@ -127,9 +128,10 @@ export function createSimulatedDisk(identity: StoreIdentity): SimulatedDisk {
       loseUnsynced();
       return { lostWrites: torn === undefined ? 0 : 1, kept: undefined };
     },
-    saveSnapshot(taken) {
-      store.saveSnapshotNow(taken);
-      snapshot = taken;
+    saveSnapshot(snapshot) {
+      store.saveSnapshotNow(snapshot);
+      const { heights } = store.snapshots;
+      taken = [...taken, snapshot].filter(({ height }) => heights.includes(height));
     },
     pruneAllBut(blocksKept) {
       const below = (store.snapshots.heights[0] ?? 0) - blocksKept + 1;
@@ -153,7 +155,7 @@ export function createSimulatedDisk(identity: StoreIdentity): SimulatedDisk {
         return empty.reopen();
       };
       log = [];
-      snapshot = undefined;
+      taken = [];
       rebuild();
     },
     damage(kind) {

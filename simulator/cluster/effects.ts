@@ -281,6 +281,7 @@ export function createEffects(parts: EffectsParts): Effects {
           return host.emit({ atUs: host.scheduler.nowUs, validator, ...effect });
         case "ordered":
         case "opened":
+        case "validated":
           return host.emit({ atUs: host.scheduler.nowUs, validator, ...effect });
         case "finalized":
           host.emit({ atUs: host.scheduler.nowUs, validator, ...effect });

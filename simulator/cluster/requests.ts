@@ -6,6 +6,7 @@ import { createSlicedSyncServer, type SyncServerOptions } from "../../node/netwo
 import { COMMON_HEIGHTS_APART, RANGE_BYTES_MAX } from "../../types/limits.ts";
 import { isEmptyResponse, type SyncResponse } from "../../types/sync/sync.ts";
 import type { SyncRequest } from "../../types/sync/sync_request.ts";
+import { createStream } from "../trace/streams.ts";
 import type { Host } from "./host.ts";
 
 type RequestEffect = Extract<ReplicaEffect, { readonly type: "request" }>;
@@ -52,11 +53,13 @@ export function createRequests(options: {
 }): Requests {
   const { self, host, input } = options;
   const open = new Map<number, Open>();
+  const stream = createStream(host.world.scenario.seed, `requests of ${self}`);
   let turn = 0;
 
-  function anyValidators(): number[] {
+  function anyValidators({ type }: SyncRequest): number[] {
     const linked = host.linked(self);
-    const start = linked.length === 0 ? 0 : turn++ % linked.length;
+    if (linked.length === 0) return [];
+    const start = type === "transactions" ? stream.below(linked.length) : turn++ % linked.length;
     return [...linked.slice(start), ...linked.slice(0, start)];
   }
 
@@ -90,7 +93,7 @@ export function createRequests(options: {
   return {
     perform(effect) {
       const named = effect.candidates.map((peer) => host.validatorOf(peer)).filter((index) => index !== undefined && index !== self);
-      const candidates = (named.length > 0 ? (named as number[]) : anyValidators()).slice(0, ATTEMPTS_MAX);
+      const candidates = (named.length > 0 ? (named as number[]) : anyValidators(effect.request)).slice(0, ATTEMPTS_MAX);
       const endUs = host.scheduler.nowUs + effect.deadlineMs * 1_000;
       const request: Open = { effect, candidates, endUs, attempt: 0, unhelpful: [], empty: undefined };
       if (open.size >= OPEN_MAX || candidates.length === 0) {

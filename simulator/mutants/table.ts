@@ -22,6 +22,7 @@ import { SIGNING_MUTANTS } from "./table_signing.ts";
 import { SLASHING_MUTANTS } from "./table_slashing.ts";
 import { SNAPSHOT_MUTANTS } from "./table_snapshots.ts";
 import { URGENT_MUTANTS } from "./table_urgent.ts";
+import { VERDICT_MUTANTS } from "./table_verdicts.ts";
 import { PROPOSAL_MUTANTS, VIEW_MUTANTS, VOTE_MUTANTS } from "./table_views.ts";
 
 const OWN_MUTANTS: readonly Mutant[] = [
@@ -33,6 +34,7 @@ const OWN_MUTANTS: readonly Mutant[] = [
   ...VIEW_MUTANTS,
   ...VOTE_MUTANTS,
   ...REPLICA_MUTANTS,
+  ...VERDICT_MUTANTS,
   ...SHARED_CHECK_MUTANTS,
   ...URGENT_MUTANTS,
   ...CATCH_UP_MUTANTS,

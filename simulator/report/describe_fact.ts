@@ -75,6 +75,8 @@ function describeAct(fact: Act): string {
       return `has fixed the order of ${joined(fact.blocks.map(({ blockHash, height }) => `height ${height} (block ${shortHash(blockHash)})`))}`;
     case "keyLive":
       return `has the sealing key ${shortHash(fact.key.keyId)}, live from height ${fact.activationHeight} on${fact.secretShare === undefined ? ", and no share of it" : ""}`;
+    case "validated":
+      return `has validated block ${shortHash(fact.blockHash)} of view ${fact.header.view}: ${fact.verdict}`;
     case "opened":
       return `has decrypted all sealed transactions of block ${shortHash(fact.blockHash)}`;
     case "evidence":

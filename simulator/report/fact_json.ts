@@ -65,6 +65,8 @@ function ownFieldsOf(fact: Fact): { readonly [key: string]: Json } {
         secretShare: undefined,
         hasShare: fact.secretShare !== undefined,
       };
+    case "validated":
+      return { blockHash: shortHash(fact.blockHash), header: undefined, height: fact.header.height };
     case "opened":
       return { blockHash: shortHash(fact.blockHash) };
     case "evidence":

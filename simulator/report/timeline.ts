@@ -248,6 +248,7 @@ function entryOf(fact: Exclude<Fact, FactOf<"sent" | "delivered">>, order: numbe
       return entry("client", 0);
     case "ordered":
     case "certified":
+    case "validated":
     case "saved":
     case "sizes":
       return undefined;

@@ -72,6 +72,7 @@ function observe(state: ValidatorState, fact: Parameters<ValidatorCoverage["obse
       return state.count("startRefused");
     case "ordered":
     case "opened":
+    case "validated":
     case "keyLive":
     case "certified":
     case "evidence":

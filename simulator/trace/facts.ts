@@ -5,6 +5,7 @@ import type { Durable, FinalizedBlock, OrderedBlock, ReplicaInput } from "../../
 import type { Refusal } from "../../types/application.ts";
 import type { OfferedBid } from "../../types/blocks/bid.ts";
 import type { Proposal } from "../../types/blocks/block.ts";
+import type { ValidatedBlock } from "../../types/blocks/verdict.ts";
 import type { BlockHash, TransactionHash, ValidatorIndex, View } from "../../types/ids.ts";
 import type { Message } from "../../types/message.ts";
 import type { SealingKey } from "../../types/sealing/sealing.ts";
@@ -138,6 +139,8 @@ export type Fact =
       readonly blocks: readonly OrderedBlock[];
       readonly isUnproven?: true;
     }
+  /** FF13: the validator's verdict on a block with a transaction or a bid. */
+  | ({ readonly type: "validated"; readonly atUs: number; readonly validator: number } & ValidatedBlock)
   /** The validator has decrypted the block's whole sealed lane. */
   | { readonly type: "opened"; readonly atUs: number; readonly validator: number; readonly blockHash: BlockHash }
   | { readonly type: "evidence"; readonly atUs: number; readonly validator: number; readonly evidence: Evidence }

@@ -95,6 +95,10 @@ function foldOfValidator(fold: Fold, fact: OfValidator): void {
       fold.integer(fact.blocks.length);
       for (const block of fact.blocks) foldFinalized(fold, block);
       return;
+    case "validated":
+      fold.name(fact.verdict);
+      fold.hash(fact.blockHash);
+      return foldHeader(fold, fact.header);
     case "signedProposal":
       return foldProposal(fold, fact.proposal);
     case "answered":

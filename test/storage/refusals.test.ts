@@ -278,7 +278,7 @@ t.test("failure 3: openFileStore: a safety record has an unknown version, is ref
   const journal = path.join(data, "journal-00000001.log");
   rewriteLastFrame(journal, (payload) => {
     const at = Buffer.from(payload).indexOf(safetyRecordCodec.encode(votedRecord(2)));
-    payload[at] = safetyRecordCodec.version + 1;
+    payload[at] = (safetyRecordCodec.encode({ ...votedRecord(2), isVoteFast: true })[0] as number) + 1;
   });
   await refused(
     t,

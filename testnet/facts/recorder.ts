@@ -199,6 +199,7 @@ function factOf(
     case "enteredView":
     case "ordered":
     case "opened":
+    case "validated":
     case "dropped":
     case "finalized":
     case "diverged":

@@ -5,6 +5,7 @@
 import type { ConsensusEffect } from "../../../consensus/interface.ts";
 import type { ParsedTransaction } from "../../../types/application.ts";
 import type { Proposal } from "../../../types/blocks/block.ts";
+import type { BodyVerdict } from "../../../types/blocks/verdict.ts";
 import type { HashColumn } from "../../../types/collections/hash_column.ts";
 import { type BlockHash, View } from "../../../types/ids.ts";
 import { BODY_REQUEST_TRANSACTIONS_MAX } from "../../../types/limits.ts";
@@ -104,21 +105,12 @@ function settle(context: Context, body: Body): void {
     if (context.blocks.retained.includes(blockHash)) context.feed({ type: "bodyChecked", blockHash, isValid: true });
     return;
   }
-  if (isAnyTooEarly(context.application, body.transactions.objects, body.proposal.header)) body.state = "invalid";
-  const verdict = body.state === "invalid" ? "invalid" : validateRoot(context, body);
-  if (verdict === "skipped") return;
-  if (verdict === "unknown" || (verdict === "valid" && isBranchAwaited(context, body))) {
-    context.blocks.awaitingEarlier.add(body);
-    return;
-  }
-  // SL1, SL2 and B2 depend on the state at the header's executed height, which we have reached here.
-  const isRight = verdict === "valid" && isEndRight(context, body.proposal.header) && isLaneRight(context.sealing, body);
-  const built = isRight ? validateBid(context, body) : "invalid";
-  // We no longer have that state, so we leave the vote to others.
-  if (built === "unknown") return;
-  const isValid = built === "valid";
-  // FE13: we do not vote, but the block is not invalid, since voters at other heights may know other weights.
-  if (isValid && !fitsBlockGas(context, body.transactions)) return;
+  const verdict = validateBody(context, body);
+  const { header, bid } = body.proposal;
+  if (header.transactionCount > 0 || bid !== undefined) context.outbox.effects.push({ type: "validated", blockHash, header, verdict });
+  if (verdict === "later") context.blocks.awaitingEarlier.add(body);
+  if (verdict !== "valid" && verdict !== "invalid") return;
+  const isValid = verdict === "valid";
   if (!isValid) body.state = "invalid";
   else {
     storeBody(context, body);
@@ -135,6 +127,19 @@ function settle(context: Context, body: Body): void {
   notifyBuildable(context, { parentHash: blockHash, parentHeight, view: View.next(view) });
 }
 
+/** FF13: every check reads only the block, its ancestors, and the state at the header's executed height. */
+function validateBody(context: Context, body: Body): BodyVerdict {
+  const { header } = body.proposal;
+  if (body.state === "invalid" || isAnyTooEarly(context.application, body.transactions.objects, body.proposal.header)) return "invalid";
+  const root = validateRoot(context, body);
+  if (root !== "valid") return root;
+  if (isBranchAwaited(context, body)) return "later";
+  if (!isEndRight(context, header) || !isLaneRight(context.sealing, body)) return "invalid";
+  const built = validateBid(context, body);
+  if (built !== "valid") return built === "unknown" ? "skipped" : built;
+  return fitsBlockGas(context.blocks.execution.gasCounterAt(header.executedHeight), body.transactions) ? "valid" : "tooMuchGas";
+}
+
 /** SL2 and B2 depend on the contents of the ancestors. */
 function isBranchAwaited(context: Context, { proposal: { header, bid } }: Body): boolean {
   return (needsLists(header) || bid !== undefined) && !isBranchKnown(context, header.parentHash);
@@ -147,14 +152,14 @@ export function storeBody(context: Context, body: Body): void {
   context.outbox.durable.blocks.push({ blockHash: body.blockHash, block: blockOf(body, "lent") });
 }
 
-/** unknown: we have not executed and proven that height yet. skipped: we never will, because we started from a snapshot above it (E31), and we leave
+/** later: we have not executed and proven that height yet. skipped: we never will, because we started from a snapshot above it (E31), and we leave
  *  the vote to others. A root at the parent's executed height is compared with the parent's. */
-function validateRoot(context: Context, body: Body): "valid" | "invalid" | "unknown" | "skipped" {
+function validateRoot(context: Context, body: Body): BodyVerdict {
   const { header } = body.proposal;
   // SP14: a block may only name what we can prove final. Otherwise a validator that lacks those commit votes could never vote again.
   if (header.executedHeight > context.blocks.execution.proven.height) {
     if (header.executedHeight <= context.blocks.execution.final.height) context.feed({ type: "prove", height: header.executedHeight });
-    return "unknown";
+    return "later";
   }
   const ours = context.blocks.execution.rootAt(header.executedHeight);
   if (ours !== undefined) return ours === header.executedRoot ? "valid" : "invalid";

@@ -1,6 +1,7 @@
 /** Executes final blocks in order and remembers recent state roots, against which header roots are validated. R7: each height exactly
  *  once, in order. SP14: a result is stored only with a checked CC. It never decides what is final. */
 
+import type { Application, GasCounter } from "../../../types/application.ts";
 import { assert } from "../../../types/assert.ts";
 import type { Bid } from "../../../types/blocks/bid.ts";
 import type { BlockHeader } from "../../../types/blocks/block.ts";
@@ -25,9 +26,16 @@ export const COMMON_ROOTS_KEPT = 16;
 
 const NO_KEYGEN = new Uint8Array(0);
 
+/** What a header that names this height is validated against. */
 export interface ExecutedHeight {
   readonly height: Height;
   readonly root: StateRoot;
+  readonly gasCounter: GasCounter | undefined;
+}
+
+/** The application's last height. */
+export function executedHeightOf(application: Application): ExecutedHeight {
+  return { height: application.height, root: application.root, gasCounter: application.query("gasCounter") };
 }
 
 export interface FinalPosition {
@@ -45,6 +53,8 @@ export interface Execution {
   readonly isSnapshotHeld: boolean;
   /** The root after `height`, while remembered. */
   rootAt(height: Height): StateRoot | undefined;
+  /** FE13: counts gas with the weights after `height`, or with the present ones if that height is not remembered. */
+  gasCounterAt(height: Height): GasCounter | undefined;
   /** Executes the block after `final`. */
   execute(next: ExecutableFinalBlock): { readonly executed: ExecutedBlock; readonly applied: AppliedBlock };
   /** The executed block after `proven` has a checked CC: its finality, result and snapshot go to `outbox`. */
@@ -88,8 +98,8 @@ export function createExecution(options: {
   const schedule = createSnapshotSchedule(options);
   const { application } = parts;
   assert(application.height === options.final.height, "the application stands at the final head");
-  const roots = new Map<Height, StateRoot>(options.roots.map(({ height, root }) => [height, root]));
-  roots.set(application.height, application.root);
+  const roots = new Map(options.roots.map((executed) => [executed.height, executed]));
+  roots.set(application.height, executedHeightOf(application));
   const unproven: Unproven[] = [];
 
   function forgetRoot(height: Height): void {
@@ -105,8 +115,8 @@ export function createExecution(options: {
     const applied = applyBlock(parts, next);
     const { stateRoot, receipts, bundleReceipts, built, bundle } = applied;
     execution.final = { height, blockHash, view };
-    roots.set(height, stateRoot);
-    forgetRoot(Height.of(Math.max(0, height - ROOTS_KEPT)));
+    roots.set(height, { height, root: stateRoot, gasCounter: application.query("gasCounter") });
+    if (height >= ROOTS_KEPT) forgetRoot(Height.of(height - ROOTS_KEPT));
     const operation = { height, blockHash, stateRoot, receipts, bundleReceipts, openings: next.openings };
     let snapshot: ReplicaSnapshot | undefined;
     if (schedule.isDueAfter(height, header.bodyBytes + (next.bid?.bundle.length ?? 0))) {
@@ -136,7 +146,8 @@ export function createExecution(options: {
     get isSnapshotHeld() {
       return unproven.some(({ snapshot }) => snapshot !== undefined);
     },
-    rootAt: (height) => roots.get(height),
+    rootAt: (height) => roots.get(height)?.root,
+    gasCounterAt: (height) => (roots.get(height) ?? executedHeightOf(application)).gasCounter,
     execute,
     prove,
   };

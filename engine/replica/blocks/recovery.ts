@@ -28,7 +28,7 @@ import { LANE_MEMORY_BLOCKS, type LaneBlock } from "../sealing/lanes.ts";
 import { itemsOf, type OpenableBlock } from "../sealing/opening_flow.ts";
 import { applyBlock } from "./apply_block.ts";
 import type { ParseTransaction } from "./bodies.ts";
-import { COMMON_ROOTS_KEPT, type ExecutedHeight, ROOTS_KEPT } from "./execution.ts";
+import { COMMON_ROOTS_KEPT, type ExecutedHeight, executedHeightOf, ROOTS_KEPT } from "./execution.ts";
 import { createParser } from "./parse.ts";
 
 /** Hashes of lately final transactions kept against late copies: at least so many, at most twice. */
@@ -105,14 +105,14 @@ export interface RecoveryOptions {
 export function recoverReplica(options: RecoveryOptions): RecoveryResult {
   const { source, application } = options;
   assert(application.height === 0, "recovery starts from an application at genesis");
-  const roots: ExecutedHeight[] = [{ height: Height.ZERO, root: application.root }];
+  const roots: ExecutedHeight[] = [executedHeightOf(application)];
   const isRestored = source.snapshot === undefined || (application.restore(source.snapshot) && restoreDerived(options, source.snapshot));
   if (!isRestored && source.snapshot !== undefined) {
     return { ok: false, failure: { reason: "snapshotRefused", height: source.snapshot.height } };
   }
   const restoredHeight = application.height;
   const finalHeight = source.finalHead?.height ?? Height.ZERO;
-  rememberRoots(options, restoredHeight, roots);
+  rememberRoots(options, executedHeightOf(application), roots);
   const replayed: Replayed = {
     certifiedHeight: certifiedHeightOf(source),
     derived: [],
@@ -123,7 +123,7 @@ export function recoverReplica(options: RecoveryOptions): RecoveryResult {
   while (application.height < finalHeight) {
     const failure = replayNext(options, replayed);
     if (failure !== undefined) return { ok: false, failure };
-    roots.push({ height: application.height, root: application.root });
+    roots.push(executedHeightOf(application));
   }
   return {
     ok: true,
@@ -146,22 +146,24 @@ function restoreDerived({ application, sealing, epochs }: RecoveryOptions, snaps
   return sealing === undefined || sealing.keygen.restore(snapshot.keygen);
 }
 
-/** Roots at and below the snapshot's height come from the operation log, as far back as headers may still name them. */
+/** Roots below the snapshot's height come from the operation log, as far back as headers may still name them. After state sync the log
+ *  lacks these, and the snapshot's own height too. */
 function rememberRoots(
   { source, commonHeightsApart: apart }: Pick<RecoveryOptions, "source" | "commonHeightsApart">,
-  upTo: Height,
+  restored: ExecutedHeight,
   roots: ExecutedHeight[],
 ): void {
   const remember = (height: number): void => {
     const entry = source.operation(Height.of(height));
-    if (entry !== undefined) roots.push({ height: entry.height, root: entry.stateRoot });
+    if (entry !== undefined) roots.push({ ...restored, height: entry.height, root: entry.stateRoot });
   };
-  const first = Math.max(1, upTo - ROOTS_KEPT);
+  const first = Math.max(1, restored.height - ROOTS_KEPT);
   for (let count = COMMON_ROOTS_KEPT; count > 0; count--) {
     const common = (Math.ceil(first / apart) - count) * apart;
     if (common > 0) remember(common);
   }
-  for (let height = first; height <= upTo; height++) remember(height);
+  for (let height = first; height < restored.height; height++) remember(height);
+  if (restored.height > 0) roots.push(restored);
 }
 
 interface Replayed {

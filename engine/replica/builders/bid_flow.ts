@@ -234,7 +234,7 @@ function isBundleInTime(bid: Bid, { height, executedHeight, keyId }: Pick<BlockH
   return !hasBundle(bid) || (bid.keyId === keyId && height - executedHeight <= UNOPENED_BLOCKS_MAX);
 }
 
-/** Checks B1 to B6 for a complete body whose executed height we have reached. unknown: the state that it needs was lost in a restart. */
+/** Checks B1 to B6 for a complete body whose executed height we have reached. unknown: the state that it needs is below our snapshot (E31). */
 export function validateBid(context: Context, body: Body): Verdict {
   const { header, bid } = body.proposal;
   if (faultOfBid(bid, header) !== undefined) return "invalid";

@@ -68,7 +68,7 @@ export function buildBlock(context: Context, effect: BuildEffect, author: Author
   const isTail = executed.end !== undefined && executed.end.closingHash !== ZERO_HASH;
   const isEmpty = isTail || effect.height - executed.executedHeight > EXECUTION_LAG_MAX || !isBranchKnown(context, effect.parentHash);
   const isPaid = (tail: readonly ParsedTransaction[]): boolean =>
-    fitsBlockGas(context, tail) &&
+    fitsBlockGas(context.blocks.execution.gasCounterAt(executed.executedHeight), tail) &&
     isTailPaid(tail, () => createSolvency(context, { parentHash: effect.parentHash, lane: lane.transactions }));
   const built: BidChoice = isEmpty ? { reason: "empty" } : chooseBid(context, { ...effect, ...executed, isPaid });
   if (built.reason !== undefined) context.builders.selfBuilt[built.reason]++;
@@ -205,7 +205,7 @@ function selectTransactions(
   const answers = answersFor(context, carried).filter(isDue);
   const countMax = Math.min(context.config.blockTransactionsMax, BLOCK_TRANSACTIONS_MAX - lane.length - answers.length);
   const dropped: { readonly pooled: Pooled; readonly refusal: Refusal }[] = [];
-  const takeGas = createGasBudget(context);
+  const takeGas = createGasBudget(context.blocks.execution.gasCounterAt(effect.executedHeight));
   for (const answer of answers) takeGas?.(answer);
   let keygenCount = 0;
   let memberCount = answers.length;

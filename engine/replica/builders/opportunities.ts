@@ -100,7 +100,7 @@ function tailCandidatesOf(context: Context, block: UrgentBlock): readonly Parsed
     isExcluded: (hash, transaction) => urgent.has(transaction) || block.isCarried(hash),
   });
   const all = urgent.size === 0 ? ordinary : [...urgent, ...ordinary];
-  const takeGas = createGasBudget(context);
+  const takeGas = createGasBudget(context.application.query("gasCounter"));
   return takeGas === undefined ? all : all.filter(takeGas);
 }
 

@@ -180,3 +180,14 @@ t.test("FE2, FE3: a ledger from a snapshot has the same prices, and goes on to t
   t.same(twin.execute(block).receipts, world.ledger.execute(block).receipts);
   t.equal(twin.root, world.ledger.root);
 });
+
+t.test("FE13, FF13: a gas counter keeps its weights when a plan changes them", async (t) => {
+  const world = new FeeWorld({ weights: "ledger.transfer=5" });
+  const before = world.ledger.query("gasCounter");
+  t.ok(world.upgrade(planned({ weights: "ledger.transfer=7" })));
+  const counters = [before, world.ledger.query("gasCounter"), world.twin().query("gasCounter")];
+  t.same(
+    counters.map((gasOf) => gasOf(world.open(100))),
+    [5, 7, 7],
+  );
+});

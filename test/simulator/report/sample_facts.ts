@@ -234,6 +234,7 @@ export const SAMPLE_FACTS: { readonly [Type in FactType]: readonly Fact[] } = {
       key: { keyId: hashOf<KeyId>(77), threshold: 3, publicKey: bytesOf(4, 32), shareKeys: [bytesOf(5, 32)] },
     },
   ],
+  validated: [{ type: "validated", atUs: 50, validator: 2, blockHash: hashOf(91), header: headerOf(FIELDS), verdict: "valid" }],
   opened: [{ type: "opened", atUs: 50, validator: 2, blockHash: hashOf(91) }],
   certificate: [{ type: "certificate", atUs: 50, validator: 2, certificate: certificateOf("commit", VOTE) }],
   finalized: [

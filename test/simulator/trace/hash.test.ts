@@ -82,7 +82,7 @@ t.test("createTraceHash: the samples, one digest on every runtime", async (t) =>
   t.equal(hash.count, ofOneSet.length);
   t.match(hash.digest, /^[0-9a-f]{32}$/);
   t.equal(hash.digest, hash.digest, "reading it changes nothing");
-  t.equal(hash.digest, "caf5b371f8b4094ef83b8ac2fa615d3a");
+  t.equal(hash.digest, "18fc39e3c79e6ddb31046bdb236bfe3e");
 });
 
 t.test("createTraceHash: key order of plain data, no difference", async (t) => {

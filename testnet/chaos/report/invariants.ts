@@ -73,6 +73,10 @@ const WORDS: Readonly<Record<string, InvariantWords>> = {
     holds: "No leader can censor a sealed transaction that all honest validators hold.",
     broken: "A sealed transaction was censored",
   },
+  oneVerdict: {
+    holds: "All honest validators can validate a block with a transaction or a bid, and agree on whether it is valid.",
+    broken: "Honest validators did not reach the same verdict on a block",
+  },
   sameOpenings: {
     holds: "A sealed transaction decrypts to the same content on every honest validator.",
     broken: "A sealed transaction decrypted differently on two validators",
@@ -102,6 +106,7 @@ export const PROCESS_INVARIANTS: readonly string[] = [
   "oneCertificate",
   "commitExcludesTimeout",
   "validity",
+  "oneVerdict",
   "signedOnce",
   "recordBeforeSignature",
   "heardFirst",
