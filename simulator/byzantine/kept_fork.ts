@@ -33,11 +33,11 @@ export function createKeptFork(): Strategy {
       const fork = forkOf(context);
       if (fork === undefined || (view > 0 && view < fork.view)) return unchanged(message);
       const isMeant = message.type === "proposal" && (hashOf(message.proposal) === fork.finalHash) === isInFirstHalf(to, context);
-      return isMeant || message.type === "transactions" ? unchanged(message) : [];
+      return isMeant || message.type === "transactions" || message.type === "response" ? unchanged(message) : [];
     },
     onReceive(message, from, context) {
       const fork = forkOf(context);
-      if (fork === undefined) return [message];
+      if (fork === undefined || message.type === "request") return [message];
       const reply =
         message.type === "vote" && honestOf(context).includes(from) ? replyTo(message.vote.ballot, from, fork, context) : undefined;
       if (reply !== undefined) context.send(from, { type: "vote", vote: context.signVote(reply) }, 0);

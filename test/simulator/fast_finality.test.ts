@@ -1,0 +1,108 @@
+/** Whole runs with fast finality: the option, the plan, the strategies against it, and forks. */
+
+import t from "tap";
+import { createAttributionChecker } from "../../simulator/checks/attribution.ts";
+import { createFinalClaims } from "../../simulator/checks/final_claims.ts";
+import { createQuorum } from "../../simulator/checks/quorum.ts";
+import { createShownCertificates } from "../../simulator/checks/shown_certificates.ts";
+import { parseSimulateOptions } from "../../simulator/options.ts";
+import { scenario } from "../../simulator/scenario/build.ts";
+import { expandSeed } from "../../simulator/scenario/expand.ts";
+import { hasFastFinality, seedWithFastFinality } from "../../simulator/scenario/finality.ts";
+import { FAST_STRATEGIES, type Scenario, type StrategyName } from "../../simulator/scenario/manifest.ts";
+import { readScenario } from "../../simulator/scenario/read.ts";
+import { writeScenario } from "../../simulator/scenario/write.ts";
+import type { CoveragePoint } from "../../simulator/trace/coverage.ts";
+import type { Fact } from "../../simulator/trace/facts.ts";
+import { createWorld, readCorpusScenario, runScenario } from "../support/simulator.ts";
+
+function run(given: Scenario) {
+  const facts: Fact[] = [];
+  return { ...runScenario(given, { observers: [(fact) => void facts.push(fact)] }), facts };
+}
+
+t.test("SC10: --finality takes standard or fast", async (t) => {
+  t.match(parseSimulateOptions([]), { options: { finality: "standard" } });
+  t.match(parseSimulateOptions(["--finality", "fast"]), { options: { finality: "fast" } });
+  t.throws(() => parseSimulateOptions(["--finality", "quick"]), /takes standard or fast, not "quick"/);
+  t.throws(() => parseSimulateOptions(["--finality", "fast", "--story", "all"]), /not with --story/);
+});
+
+t.test("SC10: fast seeds draw plans and every new strategy, and can be written and read", async (t) => {
+  const seeds = Array.from({ length: 120 }, (_, seed) => seedWithFastFinality(expandSeed(seed)));
+  const drawn = seeds.flatMap(({ byzantine }) => byzantine.map(({ strategy }) => strategy));
+  t.same(
+    FAST_STRATEGIES.filter((name) => !drawn.includes(name)),
+    [],
+  );
+  t.ok(seeds.every(hasFastFinality));
+  for (const finality of ["fast", undefined]) {
+    const seed = seeds.find((each) => each.finality === finality) as Scenario;
+    t.same(readScenario(writeScenario(seed)), { ok: true, scenario: seed });
+  }
+});
+
+t.test("FF15: after a plan, a restart, a state sync and a change of the set, every validator signs fast votes", async (t) => {
+  const { violation, facts } = run(readCorpusScenario("fast_by_plan").scenario);
+  t.equal(violation, undefined);
+  const votes = facts.filter((fact) => fact.type === "signedVote").filter(({ vote }) => vote.ballot.kind === "fastVote");
+  t.ok(votes.every(({ vote }) => vote.ballot.height > 8));
+  t.same([...new Set(votes.flatMap(({ vote, validator }) => (vote.ballot.epoch > 0 ? [validator] : [])))].sort(), [0, 2, 3, 4, 5]);
+});
+
+t.test("FF3: a validator that catches up is offered a fast QC as a proof, and does not take it", async (t) => {
+  const { scenario } = readCorpusScenario("fast_lesser_proofs");
+  const { violation, facts } = run(scenario);
+  t.equal(violation, undefined);
+  const responses = facts.flatMap((fact) =>
+    fact.type === "delivered" && fact.to === 0 && fact.message.type === "response" ? [fact.message.response] : [],
+  );
+  const proofs = responses.flatMap((response) => (response.type === "headers" ? (response.certificate ?? []) : []));
+  t.ok(proofs.some((proof) => proof.ballot.kind === "fastVote" && !createQuorum(scenario.weights).provesFinality(proof)));
+});
+
+const EFFECTS: readonly (readonly [StrategyName, CoveragePoint])[] = [
+  ["fastVoteAndTimeout", "fastVoteAndTimeoutEvidence"],
+  ["keepEverything", "commitAndKeepEvidence"],
+  ["phantomBlocks", "keptBlockFinal"],
+  ["mixedVotes", "fastBlockFinalByCc"],
+  ["privateCertificate", "fastBlockFinalByCc"],
+  ["keptFork", "beatenByTwoHeaders"],
+  ["equivocatingLeader", "ownBlockBeaten"],
+  ["doubleVote", "doubleVoteEvidence"],
+];
+
+for (const [strategy, point] of EFFECTS) {
+  t.test(`${strategy}: one of seven acts on a fast chain, which passes and reaches ${point}`, async (t) => {
+    const options = { validators: 7, finality: "fast", workload: { perSecond: 60 }, phases: { faultsMs: 500 } } as const;
+    const { violation, coverage, facts } = run(scenario(strategy, options).byzantineValidator(3, strategy).build());
+    t.equal(violation, undefined);
+    t.ok(facts.some(({ type }) => type === "byzantineAct"));
+    t.not(coverage.get(point), 0);
+  });
+}
+
+const FORKS = [
+  ["must_break_fast_split_brain", [/fastVote for both/, /fastVote for both/]],
+  ["must_break_kept_fork", [/two headers/, /was not beaten/]],
+] as const;
+
+for (const [name, offences] of FORKS) {
+  t.test(`FF11: ${name} forks, and exactly the Byzantine validators are named`, async (t) => {
+    const { scenario } = readCorpusScenario(name);
+    const { violation, facts } = run(scenario);
+    t.equal(violation, undefined);
+    const { checked } = createWorld(scenario, "fast");
+    const shown = createShownCertificates(checked);
+    const attribution = createAttributionChecker(checked, { shown, claims: createFinalClaims(checked, shown) });
+    for (const fact of facts) attribution.observe(fact);
+    t.same(
+      attribution.offences.map(({ validator }) => validator),
+      [2, 3],
+    );
+    t.match(
+      attribution.offences.map(({ what }) => what),
+      offences,
+    );
+  });
+}
