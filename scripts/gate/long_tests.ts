@@ -199,6 +199,7 @@ export const LONG_TESTS: readonly string[] = [
   "test/simulator/epochs/scenarios.test.ts",
   "modules/markets/test/model_comparison.test.ts",
   "modules/markets/test/nasdaq.test.ts",
+  "test/simulator/fast_finality.test.ts",
   "test/simulator/module_sim.test.ts",
   "test/simulator/mutants/mutants.test.ts",
   "test/simulator/report/html_report.test.ts",

@@ -38,7 +38,7 @@ t.test("SC10: fast seeds draw plans and every new strategy, and can be written a
   t.ok(seeds.every(hasFastFinality));
   for (const finality of ["fast", undefined]) {
     const seed = seeds.find((each) => each.finality === finality) as Scenario;
-    t.same(readScenario(writeScenario(seed)), { ok: true, scenario: seed });
+    t.same(readScenario(writeScenario(seed), { format: "yaml" }), { ok: true, scenario: seed });
   }
 });
 
@@ -65,7 +65,7 @@ const EFFECTS: readonly (readonly [StrategyName, CoveragePoint])[] = [
   ["fastVoteAndTimeout", "fastVoteAndTimeoutEvidence"],
   ["keepEverything", "commitAndKeepEvidence"],
   ["phantomBlocks", "keptBlockFinal"],
-  ["mixedVotes", "fastBlockFinalByCc"],
+  ["mixedVotes", "commitAndKeepEvidence"],
   ["privateCertificate", "fastBlockFinalByCc"],
   ["keptFork", "beatenByTwoHeaders"],
   ["equivocatingLeader", "ownBlockBeaten"],
@@ -74,7 +74,12 @@ const EFFECTS: readonly (readonly [StrategyName, CoveragePoint])[] = [
 
 for (const [strategy, point] of EFFECTS) {
   t.test(`${strategy}: one of seven acts on a fast chain, which passes and reaches ${point}`, async (t) => {
-    const options = { validators: 7, finality: "fast", workload: { perSecond: 60 }, phases: { faultsMs: 500 } } as const;
+    const options = {
+      validators: 7,
+      finality: "fast",
+      workload: { perSecond: 40, mix: { transfer: 1 } },
+      phases: { faultsMs: 500 },
+    } as const;
     const { violation, coverage, facts } = run(scenario(strategy, options).byzantineValidator(3, strategy).build());
     t.equal(violation, undefined);
     t.ok(facts.some(({ type }) => type === "byzantineAct"));

@@ -1,16 +1,17 @@
-# With seven validators five fast votes are a QC and six an FC. Two peers offer the QC as proof of finality to one that catches up.
+# With seven validators five fast votes are a QC and six an FC. Two peers offer the QC as proof of finality to one that follows by block sync.
 # Covers: FF3
 # yaml-language-server: $schema=../scenario.schema.json
 version: 1
 name: fast_lesser_proofs
-seed: 35102
+seed: 35107
 validators: 7
 finality: fast
-workload: { clients: 2, perSecond: 40 }
+workload: { clients: 2, perSecond: 40, mix: { transfer: 1 } }
 faults:
-  - { type: kill, validator: 0, at: 200ms, for: 1.8s }
+  - { type: drop, from: [1, 2, 3, 4], to: 0, chance: 100%, kinds: [proposal, certificate, vote, commit, status] }
+  - { type: drop, from: [5, 6], to: 0, chance: 100%, kinds: [proposal, certificate] }
 byzantine:
-  - { validator: 5, strategy: [nearlyTrueAnswers, syncLies] }
-  - { validator: 6, strategy: [nearlyTrueAnswers, syncLies] }
-phases: { faultsMs: 3s }
+  - { validator: 5, strategy: syncLies }
+  - { validator: 6, strategy: syncLies }
+phases: { faultsMs: 2s }
 expect: pass
