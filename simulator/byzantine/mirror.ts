@@ -56,7 +56,9 @@ export function createMirror(acts: ActLedger): Mirror {
     const name = `${ballotName(ballot)}/${from}`;
     const isAnswered = sent.has(name) && !observed.has(name);
     observed.put(name, true);
-    const isWorthIt = isConspiracy(context) || acts.contradicts(ballot);
+    // A replica with an FC signs no commit vote or keep that could be turned into one for the other branch.
+    const isOtherBranch = acts.signedIn(ballot.view).some(({ kind, blockHash }) => kind === "fastVote" && blockHash !== ballot.blockHash);
+    const isWorthIt = isConspiracy(context) || isOtherBranch || acts.contradicts(ballot);
     if (!isWorthIt || isAnswered || !context.acts(ballot.view)) return;
     context.send(from, signAnew(ballot, from, context), 0);
   }
