@@ -7,6 +7,7 @@ import { MODULES } from "../modules/index.ts";
 import { CommandFailure, EXIT_CODES, messageOf } from "../node/command/failure.ts";
 import { runCommand } from "../node/command/run.ts";
 import { EPOCH_CATALOG } from "../simulator/epochs/catalog.ts";
+import { FAST_CATALOG } from "../simulator/fast_finality/catalog.ts";
 import type { SimulatedModule } from "../simulator/module_sim.ts";
 import { type LoadedChoice, loadChoice, seedWithChosen, withChosen } from "../simulator/modules/choice.ts";
 import { moduleArguments, quoted } from "../simulator/modules/choice_options.ts";
@@ -41,7 +42,7 @@ async function main(args: readonly string[]): Promise<number> {
   const options = { ...parsed.options, ...(await loadChoice(MODULES, parsed.options)) };
   const say = (text: string): boolean => (options.json ? process.stderr : process.stdout).write(`${text}\n`);
   for (const file of [options.reportFile, options.junitFile]) if (file !== undefined) writeOrFail(file, "");
-  if (options.story !== undefined) return playEpochScenarios(options.story, options.modules, say);
+  if (options.story !== undefined) return playScriptedScenarios(options.story, options.modules, say);
   const startedMs = performance.now();
   const tally = createTally();
   const sweep = createSweep({ ...options, tally });
@@ -71,10 +72,11 @@ async function main(args: readonly string[]): Promise<number> {
 
 type Say = (text: string) => boolean;
 
-async function playEpochScenarios(wanted: string, modules: readonly SimulatedModule[], say: Say): Promise<number> {
-  const scenarios = EPOCH_CATALOG.filter(({ name }) => wanted === "all" || name === wanted);
+async function playScriptedScenarios(wanted: string, modules: readonly SimulatedModule[], say: Say): Promise<number> {
+  const catalog = [...EPOCH_CATALOG, ...FAST_CATALOG];
+  const scenarios = catalog.filter(({ name }) => wanted === "all" || name === wanted);
   if (scenarios.length === 0)
-    throw new CommandFailure("usage", `--story takes all or one of ${EPOCH_CATALOG.map(({ name }) => name).join(", ")}, not "${wanted}"`);
+    throw new CommandFailure("usage", `--story takes all or one of ${catalog.map(({ name }) => name).join(", ")}, not "${wanted}"`);
   let exitCode: number = EXIT_CODES.ok;
   for (const story of scenarios) {
     const { violation, height, simulatedMs } = await story.run(modules);

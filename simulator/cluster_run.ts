@@ -32,6 +32,7 @@ export interface ClusterRunOptions {
   readonly tally: Tally | undefined;
   readonly observers: readonly Observer[];
   readonly onActs: ((act: ByzantineAct) => void) | undefined;
+  readonly script: ((cluster: SimulatedCluster) => Observer) | undefined;
   /** `fact` revealed the violation; undefined if no single one did. */
   report(violation: Violation, fact: Fact | undefined): void;
 }
@@ -144,6 +145,7 @@ export class ClusterRun {
       const secretKey = world.builderSecretKeys[index] as Uint8Array;
       return createBuilderDesk({ cluster: () => this.#cluster, world, index: count + index, plan, secretKey });
     });
+    if (options.script !== undefined) observers.push(options.script(this.#cluster));
     this.#faults = createFaultController(this.#cluster, scenario);
     this.#cluster.onSave = (validator, durable, edge) => this.#faults.onSave(validator, durable, edge);
   }

@@ -11,7 +11,7 @@ export interface SimulateOptions extends ModuleOptions {
   readonly first: number;
   readonly last: number;
   readonly scenario: string | undefined;
-  /** The name of a scenario with changing validator sets (`--story`), or "all". */
+  /** The name of a scripted scenario (`--story`), or "all". */
   readonly story: string | undefined;
   /** Seeds of the family whose validator sets change. */
   readonly epochs: boolean;
@@ -36,7 +36,11 @@ export const SIMULATE_OPTIONS = {
   seed: { type: "string", value: "N", about: "run one seed, and print its scenario on one line" },
   seeds: { type: "string", value: "N[..M]", about: `run seeds 1 to N, or N to M (1 to ${SEEDS_DEFAULT})` },
   scenario: { type: "string", value: "NAME|FILE", about: "run a built-in scenario, or a YAML or JSON file, instead of seeds" },
-  story: { type: "string", value: "NAME", about: "run a scripted scenario of validator set changes instead of seeds, or all of them" },
+  story: {
+    type: "string",
+    value: "NAME",
+    about: "run a scripted scenario of validator set changes or fast finality instead of seeds, or all of them",
+  },
   epochs: { type: "boolean", about: "use seeds in which validators join, leave and rotate keys during the faults" },
   finality: { type: "string", value: "standard|fast", about: "fast switches fast finality on in every seed or scenario (standard)" },
   ...MODULE_OPTIONS,

@@ -9,7 +9,7 @@ import { decisiveOf } from "./checks/expectation.ts";
 import type { ByzantineAct } from "./cluster/byzantine_nodes.ts";
 import { createScheduler, Livelock, type Scheduler } from "./cluster/scheduler.ts";
 import { createWorld, type SignatureTier, type World } from "./cluster/world.ts";
-import { type ClusterResult, ClusterRun, type Goal, POLL_US, ScenarioError } from "./cluster_run.ts";
+import { type ClusterResult, ClusterRun, type ClusterRunOptions, type Goal, POLL_US, ScenarioError } from "./cluster_run.ts";
 import type { SimulatedModule } from "./module_sim.ts";
 import { findChoiceError } from "./modules/declared.ts";
 import { probeApplications } from "./modules/probe.ts";
@@ -33,6 +33,8 @@ export interface RunOptions {
   readonly observersOf?: (cluster: number) => readonly Observer[];
   /** Called for each view in which a Byzantine validator of cluster 0 acts. */
   readonly onActs?: (act: ByzantineAct) => void;
+  /** Gets cluster 0 before it starts, to intervene in it, and returns one more observer. */
+  readonly script?: ClusterRunOptions["script"];
 }
 
 /** Of several clusters, `finalHeight` is that of cluster 0, and the other fields cover all. */
@@ -75,7 +77,7 @@ class Run {
   #violatingFact: Fact | undefined;
   #isOver = false;
 
-  constructor(scenario: Scenario, { modules, signatures: tier = "fast", tally, observers = [], observersOf, onActs }: RunOptions) {
+  constructor(scenario: Scenario, { modules, signatures: tier = "fast", tally, observers = [], observersOf, onActs, script }: RunOptions) {
     const scheduler = createScheduler(scenario.ties === "shuffle" ? createStream(scenario.seed, "ties") : undefined);
     this.#scenario = scenario;
     this.#scheduler = scheduler;
@@ -90,6 +92,7 @@ class Run {
           tally,
           observers: [...(cluster === 0 ? observers : []), ...(observersOf?.(cluster) ?? [])],
           onActs: cluster === 0 ? onActs : undefined,
+          script: cluster === 0 ? script : undefined,
           report: (violation, fact) => this.#note(worlds.length === 1 ? violation : inCluster(violation, cluster), fact),
         }),
     );
