@@ -27,8 +27,7 @@ export const LONE_VOTES: readonly FastScenario[] = [
   },
   {
     name: "lone-vote-and-restart",
-    about:
-      "Only the leader has voted for a block with a bid. Three of four restart from snapshots above the height that it names as executed.",
+    about: "Only the leader has voted for a block with a bid. Three of four restart just after a snapshot above its executed height.",
     options: { sealing: {}, builders: [{ bundlesPerSecond: 20 }], protocol: { snapshotBlocks: 1 }, phases: { faultsMs: 4_000 } },
     // The leader opens sealed lanes late, so it proposes before it has executed the parent.
     faults: [{ when: on.time(0), action: delayOf({ from: [...OTHERS, DOWN], to: [LEADER], kinds: ["shares", "seeds"], byMs: 30 }) }],
@@ -41,9 +40,12 @@ export const LONE_VOTES: readonly FastScenario[] = [
         for (const validator of RUNNING) stage.cluster.startValidator(validator);
       });
       return () => {
-        const restarts = stage.facts("started").filter(({ restoredHeight = 0 }) => restoredHeight > header.executedHeight);
+        const restarts = stage.facts("started").filter(({ life }) => life > 1);
+        const snapshots = stage.facts("snapshot").filter(({ height }) => height > header.executedHeight);
         return {
-          "all three restore a snapshot above the block's executed height": restarts.length === RUNNING.length,
+          "all three restart after a snapshot above the block's executed height":
+            restarts.filter(({ validator, atUs }) => snapshots.some((fact) => fact.validator === validator && fact.atUs < atUs)).length ===
+            RUNNING.length,
           "no keep is signed before that": stage.ballots("keep", header).every(({ atUs }) => restarts.every((fact) => fact.atUs < atUs)),
           ...keptAlone(stage, header),
         };

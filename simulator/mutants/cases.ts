@@ -5,17 +5,14 @@
 import { relative } from "node:path";
 import { PROJECT_ROOT } from "../../node/command/runtimes.ts";
 import { assert } from "../../types/assert.ts";
-import type { Violation } from "../checks/checker.ts";
-import { EPOCH_CATALOG } from "../epochs/catalog.ts";
 import type { SimulatedModule } from "../module_sim.ts";
 import { seedWithChosen } from "../modules/choice.ts";
 import { runScenario } from "../run.ts";
 import { listCorpus, readCorpusScenario } from "../scenario/corpus.ts";
 import { expandSeed } from "../scenario/expand.ts";
 import type { Scenario } from "../scenario/manifest.ts";
+import { NAMED_CASES } from "./named_cases.ts";
 import type { CaseName, Finding, MutationCase } from "./protocol.ts";
-
-const EPOCHS_PREFIX = "epochs/";
 
 /** Known failures and Byzantine strategies find most bugs, so they come first. Sealing, builders and modules are slow and rarely needed. */
 function rankOf(name: string): number {
@@ -26,10 +23,10 @@ function rankOf(name: string): number {
 const rankedCorpusOf = (modules: readonly SimulatedModule[]): readonly string[] =>
   listCorpus(modules).toSorted((left, right) => rankOf(left) - rankOf(right));
 
-/** Index of the first scenario whose name has this prefix. Epoch scenarios come before all others, at negative indices. */
+/** Index of the first scenario whose name has this prefix. Named cases come before all others, at negative indices. */
 export function caseNamed(prefix: string, modules: readonly SimulatedModule[]): number {
-  const epochIndex = EPOCH_CATALOG.findIndex(({ name }) => `${EPOCHS_PREFIX}${name}`.startsWith(prefix));
-  if (epochIndex >= 0) return epochIndex - EPOCH_CATALOG.length;
+  const namedIndex = NAMED_CASES.findIndex(({ name }) => name.startsWith(prefix));
+  if (namedIndex >= 0) return namedIndex - NAMED_CASES.length;
   const index = rankedCorpusOf(modules).findIndex((name) => name.startsWith(prefix));
   assert(index >= 0, `the corpus has a scenario ${prefix}`);
   return index;
@@ -47,11 +44,9 @@ export function caseAt(index: number, source: string | undefined, modules: reado
     const name = { index, name: `${source} seed ${seed}`, replay: ["scripts/simulate.ts", "--module", source, "--seed", String(seed)] };
     return clusterCase(name, seedWithChosen(expandSeed(seed), { modules, chosen: [source] }));
   }
-  const epochs = index < 0 ? EPOCH_CATALOG.at(index) : undefined;
-  if (epochs !== undefined) {
-    const name = { index, name: `${EPOCHS_PREFIX}${epochs.name}`, replay: ["scripts/simulate.ts", "--story", epochs.name] };
-    return { name, run: async () => findingOf((await epochs.run(modules)).violation) };
-  }
+  const named = index < 0 ? NAMED_CASES.at(index) : undefined;
+  if (named !== undefined)
+    return { name: { index, name: named.name, replay: named.replay }, run: async () => findingOf(await named.run(modules)) };
   const corpus = rankedCorpusOf(modules);
   const name = corpus[index];
   if (name !== undefined) {
@@ -62,5 +57,5 @@ export function caseAt(index: number, source: string | undefined, modules: reado
   return clusterCase({ index, name: `seed ${seed}`, replay: ["scripts/simulate.ts", "--seed", String(seed)] }, expandSeed(seed));
 }
 
-const findingOf = (violation: Violation | undefined): Finding | undefined =>
+const findingOf = (violation: Finding | undefined): Finding | undefined =>
   violation && { invariant: violation.invariant, kind: violation.kind, detail: violation.detail };

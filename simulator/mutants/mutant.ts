@@ -22,6 +22,7 @@ export const MUTANT_CLASSES = [
   "sealing",
   "builders",
   "epochs",
+  "fastBlocks",
 ] as const;
 
 /** The ten failures at the end of consensus/SPEC.md. */
@@ -46,7 +47,7 @@ export interface Mutant extends Edit {
   readonly what: string;
   /** What a run needs to expose the bug, where that is not obvious. */
   readonly needs?: string;
-  /** The corpus scenario or epoch scenario ("epochs/…") written for this bug. It runs first. */
+  /** The corpus scenario, or the case of `named_cases.ts`, written for this bug. It runs first. */
   readonly scenario?: string;
   /** For code that no simulated cluster runs, such as the store on disk: the test file that has to fail. Nothing else is run. */
   readonly test?: string;

@@ -43,7 +43,7 @@ const V8_FLAGS = "--max-semi-space-size=16";
 const STDERR_CHARACTERS_MAX = 4_000;
 
 /** By class: the name prefix of the scenario at which the search starts. Other classes start with the first one. */
-const BEGINNINGS: Readonly<Record<string, string>> = { sealing: "sealed", builders: "builders", epochs: "epochs" };
+const BEGINNINGS: Readonly<Record<string, string>> = { sealing: "sealed", builders: "builders", epochs: "epochs", fastBlocks: "twins" };
 
 interface Outcome {
   readonly event: Exclude<MutationEvent, { readonly type: "case" }> | undefined;

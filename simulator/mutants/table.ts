@@ -10,6 +10,8 @@ import { CLIENT_MUTANTS } from "./table_client.ts";
 import { DOUBLE_SIGN_CHECK_MUTANTS } from "./table_double_sign_check.ts";
 import { EPOCH_RULES_MUTANTS } from "./table_epoch_rules.ts";
 import { EPOCH_MUTANTS } from "./table_epochs.ts";
+import { FAST_VOTE_MUTANTS } from "./table_fast_votes.ts";
+import { KEEP_MUTANTS } from "./table_keeps.ts";
 import { LEDGER_MUTANTS } from "./table_ledger.ts";
 import { LINK_MUTANTS } from "./table_links.ts";
 import { OPENING_MUTANTS } from "./table_opening.ts";
@@ -50,6 +52,8 @@ const OWN_MUTANTS: readonly Mutant[] = [
   ...LINK_MUTANTS,
   ...EPOCH_RULES_MUTANTS,
   ...RESHARING_MUTANTS,
+  ...FAST_VOTE_MUTANTS,
+  ...KEEP_MUTANTS,
 ];
 
 type WithMutants = readonly { readonly mutants?: readonly Mutant[] }[];

@@ -14,7 +14,7 @@ const MUTANTS: readonly Omit<Mutant, "rule" | "class">[] = [
     find: "  if (finalHead === undefined) return;\n",
     replace: "  if (finalHead === undefined || finalHead.height > 0) return;\n",
     what: "A restart begins with the newest snapshot, and cannot validate a bid against the state before it.",
-    test: VERDICT_TEST,
+    scenario: "fast-lone-vote-and-restart",
   },
   {
     name: "restart-forgets-builders",

@@ -6,7 +6,6 @@ import { stripTypeScriptTypes } from "node:module";
 import { basename, join } from "node:path";
 import t from "tap";
 import { PROJECT_ROOT } from "../../../node/command/runtimes.ts";
-import { EPOCH_CATALOG } from "../../../simulator/epochs/catalog.ts";
 import { CANARY } from "../../../simulator/mutants/canary.ts";
 import {
   type Edit,
@@ -18,6 +17,7 @@ import {
   mutate,
   occurrencesOf,
 } from "../../../simulator/mutants/mutant.ts";
+import { NAMED_CASES } from "../../../simulator/mutants/named_cases.ts";
 import { SECOND_GUARDS } from "../../../simulator/mutants/second_guards.ts";
 import { findMutant, mutantsOf } from "../../../simulator/mutants/table.ts";
 import { listCorpus, modules } from "../../support/simulator.ts";
@@ -78,7 +78,7 @@ t.test("PB1: MUTANTS: names are unique kebab-case, no two are the same change, r
 });
 
 t.test("MUTANTS: the scenario that a bug names is in the corpus", async (t) => {
-  const corpus = [...listCorpus(), ...EPOCH_CATALOG.map(({ name }) => `epochs/${name}`)];
+  const corpus = [...listCorpus(), ...NAMED_CASES.map(({ name }) => name)];
   for (const { name, scenario } of MUTANTS) if (scenario !== undefined) t.ok(corpus.includes(scenario), `${name}: ${scenario}`);
   for (const { name, test, rule } of MUTANTS) if (test !== undefined) t.match(sourceOf(test), rule, `${name}: ${test} cites its rule`);
 });

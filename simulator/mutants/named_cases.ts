@@ -1,0 +1,42 @@
+/** The cases outside the corpus that a planted bug can name: sweeps of Twins and scripted scenarios. This file loads the product. */
+
+import { assert } from "../../types/assert.ts";
+import { EPOCH_CATALOG, type PlayableScenario } from "../epochs/catalog.ts";
+import { FAST_CATALOG } from "../fast_finality/catalog.ts";
+import type { SimulatedModule } from "../module_sim.ts";
+import { createTwinsFixture } from "../twins/fixture.ts";
+import { parseTwinsOptions } from "../twins/options.ts";
+import { spaceOf, sweep } from "../twins/sweep.ts";
+import type { CaseName, Finding } from "./protocol.ts";
+
+export interface NamedCase extends Omit<CaseName, "index"> {
+  run(modules: readonly SimulatedModule[]): Promise<Finding | undefined>;
+}
+
+/** The epoch scenarios come last, since a search that begins with them goes on with the corpus. */
+export const NAMED_CASES: readonly NamedCase[] = [
+  twinsCase("twins/fast", "--finality fast --picked --silent --rounds 2 --scenarios 500"),
+  twinsCase("twins/fast-of-seven", "--finality fast --picked --silent --rounds 2 --scenarios 500 --validators 7 --twins 2"),
+  ...FAST_CATALOG.map((scenario) => scriptedCase(scenario.name, scenario)),
+  ...EPOCH_CATALOG.map((scenario) => scriptedCase(`epochs/${scenario.name}`, scenario)),
+];
+
+function scriptedCase(name: string, scenario: PlayableScenario): NamedCase {
+  return {
+    name,
+    replay: ["scripts/simulate.ts", "--story", scenario.name],
+    run: async (modules) => (await scenario.run(modules)).violation,
+  };
+}
+
+function twinsCase(name: string, commandLine: string): NamedCase {
+  const args = commandLine.split(" ");
+  const parsed = parseTwinsOptions(args);
+  assert(parsed.type === "run" && parsed.options.type === "space", "the command line describes a sweep");
+  const { shape, plan } = parsed.options;
+  return {
+    name,
+    replay: ["scripts/twins.ts", ...args],
+    run: async () => sweep({ fixture: createTwinsFixture(shape.validators), space: spaceOf(shape), plan }).failures[0],
+  };
+}
