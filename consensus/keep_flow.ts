@@ -32,15 +32,17 @@ export function castKeeps(machine: Machine): number | undefined {
   return againMs;
 }
 
-/** FF7: asks the block's voters in turn, since any of them may lie. Returns when the next one is asked. */
+/** FF7: asks the senders of the view's ballots in turn, starting with those that name the block. Any of them may lie, and we may have no
+ *  link with its only voter. Returns when the next one is asked. */
 function fetchFromVoter(machine: Machine, { asked }: Keeping, voted: Ballot): number {
   const { votes, nowMs, options } = machine;
   const { blockHash, view } = voted;
   const { count, againMs } = asked.get(blockHash) ?? { count: 0, againMs: nowMs };
   if (nowMs < againMs) return againMs;
-  const voters = votes.slotsIn(view).filter(({ vote: { ballot } }) => ballot.kind === "fastVote" && ballot.blockHash === blockHash);
-  const voter = voters[count % voters.length];
-  if (voter !== undefined) emit(machine, { type: "fetchVotedBlock", blockHash, from: voter.from });
+  const slots = votes.slotsIn(view).filter(({ from }) => from.type !== "self");
+  const turns = [...slots.filter(({ vote }) => vote.ballot.blockHash === blockHash), ...slots];
+  const turn = turns[count % turns.length];
+  if (turn !== undefined) emit(machine, { type: "fetchVotedBlock", blockHash, from: turn.from });
   asked.set(blockHash, { count: count + 1, againMs: nowMs + options.config.resendMs });
   return nowMs + options.config.resendMs;
 }

@@ -157,3 +157,15 @@ t.test("FF12: keeps for blocks that no verified fast vote names, are not held", 
   for (const ballot of [FAST_A, FAST_B, KEEP_A, KEEP_A, KEEP_B]) driver.vote(3, ballot);
   t.equal(driver.core.status.votesHeld, 2);
 });
+
+t.test("FF7: a block whose only vote came from a relayer that stays silent, is asked of the other validators", async (t) => {
+  const driver = fastDriver();
+  driver.vote(2, FAST_A, RELAY);
+  driver.vote(3, timeoutOf(1));
+  driver.giveUp();
+  for (let turn = 0; turn < 3; turn++) {
+    driver.advance(CONFIG.resendMs);
+    driver.timer("propose");
+  }
+  t.same([...new Set(asked(driver.effects))], [RELAY.peer, "peer 3"]);
+});
