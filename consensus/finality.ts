@@ -8,8 +8,9 @@ import { provesFinality } from "../types/votes/fast_finality.ts";
 import { Signers } from "../types/votes/validator_set.ts";
 import type { Certificate } from "../types/votes/vote.ts";
 import { factsOf, type ParentFacts, type TreeBlock } from "./block_tree.ts";
+import { needsCommitCertificate } from "./fast_blocks.ts";
 import { SCHEDULE_WINDOW_BLOCKS } from "./leader_schedule.ts";
-import { emit, enterView, type Machine, wantBlock } from "./machine.ts";
+import { armTimer, emit, enterView, type Machine, wantBlock } from "./machine.ts";
 import { noteOwnSignature, noteSigners } from "./own_signatures.ts";
 import { connectOrphansOf } from "./proposal_flow.ts";
 
@@ -19,6 +20,7 @@ export function finalizeCertified(machine: Machine): void {
   for (const certificate of commits) {
     const block = machine.tree.get(certificate.ballot.blockHash);
     if (block?.isConnected === true && block.proposal.header.height === certificate.ballot.height) {
+      if (certificate.ballot.kind === "fastVote" && !finalizeOrdinaryAncestors(machine, block)) continue;
       finalizeBlock(machine, block, certificate);
       break;
     }
@@ -27,10 +29,32 @@ export function finalizeCertified(machine: Machine): void {
   if (unresolved !== undefined) seekAncestry(machine, unresolved);
 }
 
+/** FF14: finality ends the collection of commit votes, so an FC waits for the CC that older clients need of an ancestor. That CC
+ *  normally comes first, unless commit votes are withheld. Returns false while it waits, which is at most Δ from the ancestor's child. */
+function finalizeOrdinaryAncestors(machine: Machine, block: TreeBlock): boolean {
+  const { tree, certificates, pacemaker, nowMs } = machine;
+  const path = tree.pathTo(block.blockHash);
+  for (const [index, ancestor] of path.entries()) {
+    const { header } = ancestor.proposal;
+    const [parent, child] = [tree.facts(header.parentHash), path[index + 1]];
+    if (parent === undefined || child === undefined || header.end !== undefined || !needsCommitCertificate(machine, header, parent))
+      continue;
+    const certificate = certificates.of("commit", header.view);
+    const untilMs = child.heldSinceMs + pacemaker.deltaMs;
+    if (certificate?.ballot.blockHash === ancestor.blockHash) finalizeBlock(machine, ancestor, certificate);
+    else if (nowMs < untilMs) {
+      armTimer(machine, "propose", untilMs);
+      return false;
+    }
+  }
+  return true;
+}
+
 /** Fetches a single missing ancestor by hash. If more are missing it emits `behind`, once per CC. */
 export function seekAncestry(machine: Machine, certificate: Certificate): void {
   const { blockHash, height, view } = certificate.ballot;
   const { tree } = machine;
+  if (tree.facts(blockHash)?.height === height) return;
   wantBlock(machine, { blockHash, height, view });
   const isParentMissing = tree.get(blockHash) !== undefined || height > tree.connectedHeight + 1;
   if (!isParentMissing || machine.behindView >= view) return;

@@ -178,3 +178,22 @@ t.test("FF11: two ballots of one validator in either order, are evidence exactly
     }
   }
 });
+
+t.test("FF3, FF14: an FC above a block that reaches a multiple of 16, waits for that block's CC, for at most Δ", async (t) => {
+  const head = blockOver(undefined, 40, { height: 40, executedHeight: 31 });
+  const ordinary = blockOver(head, 41, { executedHeight: 32 });
+  const fast = blockOver(ordinary, 42, { executedHeight: 32 });
+  const [served, starved] = [0, 1].map(() => {
+    const driver = fastDriver({ recovered: { finalHead: headOf(head) } });
+    const over = (parent) => ({ parentCertificate: driver.fixture.certificate(ballotOf("vote", parent), [1, 2, 3]) });
+    driver.offer(ordinary, over(head));
+    driver.offer(fast, over(ordinary));
+    const effects = driver.certify(ballotOf("fastVote", fast));
+    t.same([finalKinds(effects), of(effects, "behind"), driver.core.view], [[], [], 43]);
+    t.equal(of(effects, "setTimer").find(({ timer }) => timer === "propose")?.afterMs, driver.core.deltaMs);
+    return driver;
+  });
+  t.same(finalKinds([1, 2].flatMap((validator) => served.vote(validator, ballotOf("commit", ordinary)))), ["commit", "fastVote"]);
+  starved.advance(starved.core.deltaMs);
+  t.same(finalKinds(starved.timer("propose")), ["fastVote"]);
+});
