@@ -55,6 +55,8 @@ export function createSimulatedDisk(identity: StoreIdentity): SimulatedDisk {
   let damaged: "bitFlip" | "truncate" | undefined;
   let isRolledBack = false;
   let prunedBelow = 1;
+  /** V10: opening a store syncs the saves that its journal holds. */
+  let openedSaves = 0;
   /** Restores the adopted history that the log continues, after a state sync. */
   let begin: ((empty: MemoryStore) => MemoryStore) | undefined;
   /** Earlier safety records, evidence, boundary proofs and beaten proofs, which survive every state sync. */
@@ -78,7 +80,7 @@ export function createSimulatedDisk(identity: StoreIdentity): SimulatedDisk {
   }
 
   function loseUnsynced(): void {
-    const synced = 1 + log.findLastIndex(outlastsPowerCut);
+    const synced = Math.max(openedSaves, 1 + log.findLastIndex(outlastsPowerCut));
     const hasLostFinality = log.slice(synced).some(({ finality }) => finality.length > 0);
     if (hasLostFinality) log = log.slice(0, synced);
     if (!loseOperations() && hasLostFinality) rebuild();
@@ -155,6 +157,7 @@ export function createSimulatedDisk(identity: StoreIdentity): SimulatedDisk {
         return empty.reopen();
       };
       log = [];
+      openedSaves = 0;
       taken = [];
       rebuild();
     },
@@ -173,6 +176,7 @@ export function createSimulatedDisk(identity: StoreIdentity): SimulatedDisk {
         return { ok: false, reason: `the store is damaged: ${what}` };
       }
       if (isRolledBack) return { ok: false, reason: "the store is an old copy: its counter is ahead of its journal" };
+      openedSaves = log.length;
       store = store.reopen();
       return { ok: true, store };
     },

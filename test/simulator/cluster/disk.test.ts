@@ -104,6 +104,18 @@ test("V4: disk: a power cut, leaves finality that any other save came after", as
   t.equal(opening.ok && opening.store.finalHeight, 1);
 });
 
+test("V10: disk: a power cut, leaves finality that a restart has read", async (t) => {
+  const made = disk();
+  for (const durable of [{ blocks: [{ blockHash: blockHashOf(1), block: blockOf(1) }] }, { finality: [finalityOf(1)] }]) {
+    made.begin({ ...NOTHING, ...durable });
+    made.commit();
+  }
+  made.crash("kept");
+  made.open();
+  made.crash("lost");
+  t.equal(made.open().store.finalHeight, 1);
+});
+
 test("E33: disk: pruned blocks stay gone after a power cut, and an old copy has them again", async (t) => {
   const made = disk();
   for (let height = 1; height <= 8; height++) {
