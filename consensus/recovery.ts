@@ -98,6 +98,7 @@ export function start(machine: Machine): void {
   machine.hasStarted = true;
   machine.pacemaker.enterView({ nowMs: machine.nowMs, isLost: false });
   machine.pacemaker.noteProgress(machine.nowMs);
+  machine.pacemaker.noteHighestQuorum({ isFast: machine.admittedBy?.ballot.kind === "fastVote", nowMs: machine.nowMs });
   machine.isAwaitingGenesis = machine.tree.root.height === Height.ZERO && aheadByMs(machine.tree.root.timeMs, machine.wallMs) > 0;
   emit(machine, { type: "enteredView", view: machine.view, by: "start", leader: leaderOfView(machine) });
   // R17: a foreign signature found in our own store is persisted like one that a peer shows.

@@ -119,6 +119,7 @@ export const LONG_TESTS: readonly string[] = [
   "test/node/own_key.test.ts",
   "test/node/rpc/certified_accounts.test.ts",
   "test/node/rpc/events.test.ts",
+  "test/node/rpc/fast_chain.test.ts",
   "test/node/rpc/metrics.test.ts",
   "test/node/rpc/openapi.test.ts",
   "test/node/sealed_process.test.ts",

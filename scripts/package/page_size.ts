@@ -9,7 +9,7 @@ import { assert } from "../../types/assert.ts";
 export interface PageSize {
   /** What every visitor loads: the page, and the worker that checks proofs. */
   readonly firstLoad: number;
-  /** What only the pages of modules load: their own code, the chart library, and the code that signs and seals orders. */
+  /** What only the chaos page and those of modules load: their own code, the chart library, and the code that signs and seals orders. */
   readonly lazy: number;
   /** The most of `lazy` that the page of one module can load. */
   readonly modulePage: number;

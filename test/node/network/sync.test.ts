@@ -59,7 +59,7 @@ function serverOver(chain: {
       finality: (height) => {
         let proven = Number(height);
         while (proven < heightsMax && !chain.isProven(proven)) proven++;
-        const ballot = { blockHash: blockHash(proven), height: proven };
+        const ballot = { kind: "commit", blockHash: blockHash(proven), height: proven };
         return within(height) ? ({ height, blockHash: blockHash(height), certificate: { ballot } } as FinalityEntry) : undefined;
       },
       snapshots: NO_SNAPSHOTS,

@@ -10,8 +10,8 @@ import { certificate, header } from "./fake_core.ts";
 const HOUR_MS = 3_600_000;
 const isCommitted = ({ blockHash, certificate: { ballot } }) => ballot.kind === "commit" && ballot.blockHash === blockHash;
 
-function start(options = {}, consensus = {}) {
-  const config = { consensus: { ...TEST_CONFIG.consensus, heartbeatMs: HOUR_MS, ...consensus } };
+function start(options = {}) {
+  const config = { consensus: { ...TEST_CONFIG.consensus, heartbeatMs: HOUR_MS } };
   const cluster = createCluster({ count: 4, seed: 3, finality: "fast", config, ...options });
   cluster.run({ forMs: 600 });
   return { cluster, node: cluster.nodes[0] };
@@ -31,6 +31,16 @@ t.test("FF14: with an hourly heartbeat, a slow load and its end get CCs without 
   t.ok(Math.max(...waitsMs) < FAST_RUN_MS_MAX + 100, `${waitsMs}`);
   t.equal(blocks.map(({ header }) => header.transactionCount).join(""), "011101110110", "transactions by block");
   t.equal(blocks.at(-1).header.view, blocks.length);
+});
+
+t.test("FF14: the last fast block gets a CC above it also if all validators restart", async (t) => {
+  const { cluster, node } = start();
+  cluster.submit(0, payloadOf("payment"));
+  cluster.run({ forMs: 900 });
+  t.notOk(isCommitted(node.finalized.at(-1)));
+  for (const { index } of cluster.nodes) cluster.crash(index);
+  for (const { index } of cluster.nodes) cluster.restart(index);
+  t.ok(cluster.run({ forMs: 10_000, until: () => isCommitted(node.finalized.at(-1)) }));
 });
 
 t.test("FF14: leaders name every multiple of 16, but only with fast finality", async (t) => {
