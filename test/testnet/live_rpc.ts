@@ -7,9 +7,9 @@ import { description, findError } from "../node/rpc/described.ts";
 
 /** Answered otherwise than with one piece of JSON. */
 const OTHERS = ["/v1/events", "/metrics", "/v1/openapi.json"];
-/** Of builders' nodes, of open markets, of chains whose validators change, and of a venue with keys. */
+/** Of builders' nodes, of open markets, of chains whose validators change, of a venue with keys, and of beaten blocks. */
 const NOT_THERE =
-  /builder|bundles|markets|subaccounts|agent|fills|proof|members|boundaries|venue|forecast|rent|bridges|namespaces|blobs|rollups|shards/;
+  /builder|bundles|markets|subaccounts|agent|fills|proof|members|boundaries|venue|forecast|rent|bridges|namespaces|blobs|rollups|shards|beaten/;
 /** A testnet has markets enabled, so it serves these before any market is open. */
 const THERE = ["/v1/markets", "/v1/accounts/{id}/fills", "/v1/transactions/{hash}/proof"];
 
@@ -23,7 +23,15 @@ export async function checkAnswers(t: Test, { urls }: Testnet, paid: string): Pr
   if (!history.ok) throw new Error("the node keeps a history");
   const [payment] = history.value.transactions;
   const { height, hash } = payment ?? { height: 0, hash: "" };
-  const samples: Readonly<Record<string, string>> = { hash, height: String(height), heightOrHash: String(height), id: paid, ...OF_MARKETS };
+  const samples: Readonly<Record<string, string>> = {
+    hash,
+    height: String(height),
+    heightOrHash: String(height),
+    id: paid,
+    epoch: "0",
+    view: "1",
+    ...OF_MARKETS,
+  };
   const asked = Object.entries(description.paths ?? {}).filter(([path, item]) => "get" in (item as object) && !OTHERS.includes(path));
   // Asked about the next height, a node may know no view yet.
   const queries = {
