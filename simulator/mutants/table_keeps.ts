@@ -163,7 +163,7 @@ export const KEEP_MUTANTS: readonly Mutant[] = [
       },
     ],
     what: "A KC counts as a TC too, so the next leader skips a block that may have an FC.",
-    scenario: "twins/fast",
+    scenario: "fast-hidden-certificate",
   },
   {
     name: "shares-on-kept-certificate",
