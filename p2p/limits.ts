@@ -67,6 +67,8 @@ export interface NetworkLimits {
   /** Frames per second accepted from a validator whose score is below `scoreMin`; a frame counts once for each begun `throttledFrameBytes`. */
   readonly throttledFramesPerSecond: number;
   readonly throttledFrameBytes: number;
+  /** VC3: its proposals, votes and certificates have the same rate again, granted at once for this interval. */
+  readonly throttledRefillMs: number;
   /** Bytes read per validator and per kind of opening message: about what one core can verify. Decoded, they take six times the memory. */
   readonly openingBytesPerSecond: number;
   readonly openingBytesAtOnce: number;
@@ -115,7 +117,7 @@ export interface NetworkLimits {
   /** Hashes of direct frames remembered to detect duplicates, which arrive by gossip or, at a builder, from another validator. */
   readonly recentFramesMax: number;
 
-  /** Limits on requests in flight: ours, and those of peers. */
+  /** Limits on requests in flight: ours, and those of peers. Each validator has one slot beyond the totals (VC1). */
   readonly requestsOutMax: number;
   readonly requestsOutPerPeerMax: number;
   readonly requestsInMax: number;
@@ -184,6 +186,7 @@ export const NETWORK_LIMITS: NetworkLimits = {
   takeoverMs: 2_000,
   throttledFramesPerSecond: 50,
   throttledFrameBytes: 32 * KIB,
+  throttledRefillMs: 3_000,
   openingBytesPerSecond: 256 * KIB,
   openingBytesAtOnce: 1_280 * KIB,
 

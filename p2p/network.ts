@@ -5,7 +5,7 @@ import type { Connection } from "@libp2p/interface";
 import { multiaddr } from "@multiformats/multiaddr";
 import { assert } from "../types/assert.ts";
 import type { AccountId, ValidatorIndex } from "../types/ids.ts";
-import { encodeMessage, type Message } from "../types/message.ts";
+import { encodeMessage, isConsensusFrame, type Message } from "../types/message.ts";
 import type { PeerKey, PenaltyReason, Sender } from "../types/sender.ts";
 import { describeError, NetworkError } from "./errors.ts";
 import { createFullNodeRelay, type FullNodeRelay } from "./gossip/full_node_relay.ts";
@@ -31,6 +31,7 @@ import { createSessions, type Sessions } from "./peers/sessions.ts";
 import { silentMs } from "./peers/silence.ts";
 import { createSourceReports, type SourceReports } from "./peers/sources.ts";
 import { createStatusExchange, type StatusExchange } from "./peers/status_exchange.ts";
+import { type FrameCost, takeThrottledFrame } from "./peers/throttle.ts";
 import { createExchanges, type Exchanges } from "./requests/exchanges.ts";
 import { createInquiries, type Inquiries } from "./requests/inquiries.ts";
 import { createRequests, type Requests } from "./requests/requests.ts";
@@ -88,14 +89,15 @@ class LibP2pNetwork implements Network {
   #isStopping = false;
 
   constructor({ options, host, scores }: { readonly options: NetworkOptions; readonly host: Host; readonly scores: ScoreTable }) {
-    const { limits, self, nowMs, isCutOff } = options;
+    const { limits, self, nowMs, isCutOff, hasFastFinality } = options;
     this.#options = options;
     this.#host = host;
     this.#scores = scores;
     this.self = host.peerId.toString() as PeerKey;
     const isBuilder = (account: AccountId): boolean => options.handlers.isBuilder(account);
     this.#peers = createPeerTable({ self, limits, isBuilder, nowMs });
-    const shared = { self, limits, nowMs, isCutOff, peers: this.#peers, isPoor: (peer: PeerKey) => scores.isPoor(peer, nowMs()) };
+    const isPoor = (peer: PeerKey): boolean => scores.isPoor(peer, nowMs());
+    const shared = { self, limits, nowMs, isCutOff, hasFastFinality, peers: this.#peers, isPoor };
     const penalize = (peer: Peer, reason: PenaltyReason) => this.penalize(peer.sender, reason);
     this.#gossip = createGossip({
       ...shared,
@@ -142,7 +144,7 @@ class LibP2pNetwork implements Network {
       ...{ turnEnd: this.#turnEnd, handlers: options.handlers, pace: admission.linkPace },
       peerOf: (connection) => this.#sessions.peerOf(connection),
       onFrame: (peer, body) => this.#onFrame(peer, body),
-      isRead: (peer, bytes) => this.#isRead(peer, bytes),
+      isRead: (peer, cost) => this.#isRead(peer, cost),
       onTransactions: (peer, transactions) => this.#fullNodeRelay.takeTransactions(peer, peer.sender, transactions),
       onStatus: (peer, status) => this.#statuses.onStatus(peer, status),
       onUp: (peer) => this.#statuses.onLinkUp(peer),
@@ -226,8 +228,7 @@ class LibP2pNetwork implements Network {
     if (sender.type === "self") return;
     const nowMs = this.#options.nowMs();
     const isValidator = [...this.#keyOfValidator.values()].includes(sender.peer);
-    const isRelayedByValidator = isValidator && sender.type === "relay";
-    const score = this.#scores.penalize({ peer: sender.peer, reason, isRelayedByValidator, nowMs });
+    const score = this.#scores.penalize({ peer: sender.peer, reason, isRelayedByValidator: isValidator && sender.type === "relay", nowMs });
     if (score >= this.#options.limits.scoreMin) return;
     if (isValidator) {
       if (this.#throttled.has(sender.peer)) return;
@@ -308,15 +309,15 @@ class LibP2pNetwork implements Network {
   }
 
   /** Whether to read a frame. A validator with a low score is throttled. */
-  #isRead(peer: Peer, bytes: number): boolean {
+  #isRead(peer: Peer, cost: FrameCost): boolean {
     if (!this.#throttled.has(peer.key)) return true;
     const { limits, nowMs } = this.#options;
-    if (this.#scores.isPoor(peer.key, nowMs())) return peer.frameLimiter.take(Math.ceil(bytes / limits.throttledFrameBytes), nowMs());
+    if (this.#scores.isPoor(peer.key, nowMs())) return takeThrottledFrame(peer, cost, limits, nowMs());
     return this.#throttled.delete(peer.key);
   }
 
   #onFrame(peer: Peer, body: Uint8Array): void {
-    if (!this.#isRead(peer, body.length)) return;
+    if (!this.#isRead(peer, { bytes: body.length, isConsensus: isConsensusFrame(body) })) return;
     const role = peer.linkRole;
     const message = readFrame(body, { role, builder: peer.identity.builder });
     if (typeof message === "string") {

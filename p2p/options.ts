@@ -55,6 +55,8 @@ export interface NetworkOptions {
   readonly encodeFrame?: (message: Message) => Uint8Array;
   /** For testnet partitions: messages from such a peer are not forwarded by gossip. By default no peer is cut off. */
   readonly isCutOff?: ((peer: PeerKey) => boolean) | undefined;
+  /** FN5: whether fast finality is on at our executed height. Default: no. */
+  readonly hasFastFinality?: (() => boolean) | undefined;
   /** The clock used for block timestamps. Default: the system clock. */
   readonly wallMs?: () => number;
   /** Many nodes share one address: bounds per address are lifted. */

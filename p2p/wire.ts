@@ -24,6 +24,7 @@ import type { Message } from "../types/message.ts";
 import type { PeerStatus } from "../types/sync/sync.ts";
 import { attestationCodec } from "../types/transactions/attestation.ts";
 import { batchCodec, encodeBatch } from "../types/transactions/batch.ts";
+import { isFastKind } from "../types/votes/fast_finality.ts";
 import { heldSignaturesCodec } from "../types/votes/held_signatures.ts";
 import { certificateCodec, signedVoteCodec } from "../types/votes/vote.ts";
 
@@ -79,6 +80,13 @@ export function topicOf(message: Message): "transactions" | "consensus" | undefi
     default:
       return unreachable(message);
   }
+}
+
+/** FN5: would a release without fast finality take this message of the consensus topic for malformed? */
+export function hasFastBallot(message: Message): boolean {
+  if (message.type === "proposal") return isFastKind(message.proposal.parentCertificate?.ballot.kind);
+  if (message.type === "vote") return isFastKind(message.vote.ballot.kind);
+  return message.type === "certificate" && isFastKind(message.certificate.ballot.kind);
 }
 
 export const FRAME_HEADER_BYTES = 4;

@@ -94,6 +94,10 @@ export function openingKindOf([type, kind = 0]: Uint8Array): number | undefined 
   return type === FRAME_TYPES.sealing && isOpeningKind(kind) ? kind : undefined;
 }
 
+/** Whether the frame claims to be a proposal, vote or certificate. */
+export const isConsensusFrame = ([type]: Uint8Array): boolean =>
+  type === FRAME_TYPES.proposal || type === FRAME_TYPES.vote || type === FRAME_TYPES.certificate;
+
 /** Never throws, since peers control the bytes. */
 export function decodeMessage(frame: Uint8Array): DecodedMessage {
   if (frame.length === 0) return { ok: false, reason: "empty" };

@@ -125,6 +125,7 @@ async function openNetwork(parts: NetworkParts): Promise<Network> {
       // The current validators may differ from those that the configuration was written for.
       ...(epochs === undefined ? {} : { contacts: config.peers.flatMap(({ addresses }) => addresses) }),
       exchangesAddresses: true,
+      hasFastFinality: () => application.application.query("fastFromHeight") !== undefined,
       inquiries: machine.modules.hosted.flatMap(({ name, node, service }) => (node.inquiry ? { name, ...node.inquiry(service) } : [])),
       exchanges: machine.modules.hosted.flatMap(exchangesOf),
       handlers: {

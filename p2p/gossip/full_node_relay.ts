@@ -10,7 +10,7 @@ import type { Certificate } from "../../types/votes/vote.ts";
 import type { NetworkHandlers } from "../interface.ts";
 import type { Peer, PeerTable } from "../peers/peer_table.ts";
 import { isUnlinked, lacksSource } from "../peers/sources.ts";
-import { lengthPrefixed } from "../wire.ts";
+import { hasFastBallot, lengthPrefixed } from "../wire.ts";
 import type { Gossip } from "./gossip.ts";
 
 export interface FullNodeRelay {
@@ -29,6 +29,7 @@ export function createFullNodeRelay(options: {
   readonly peers: Pick<PeerTable, "all">;
   readonly gossip: Pick<Gossip, "subscribers" | "send">;
   readonly handlers: Pick<NetworkHandlers, "onMessage" | "onGossipedTransactions">;
+  readonly hasFastFinality?: (() => boolean) | undefined;
   readonly isCutOff?: ((peer: PeerKey) => boolean) | undefined;
 }): FullNodeRelay {
   const { peers, gossip, handlers } = options;
@@ -59,6 +60,7 @@ export function createFullNodeRelay(options: {
       gossip.send(gossip.subscribers("consensus").filter(isUnlinked), "consensus", body);
     },
     passOn(source, message, body) {
+      if (hasFastBallot(message) && options.hasFastFinality?.() !== true) return;
       const isNews = message.type === "proposal" || (message.type === "certificate" && !ownBallots.has(ballotOf(message.certificate)));
       if (isNews) relay(source, message.type, body);
     },

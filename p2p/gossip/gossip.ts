@@ -17,7 +17,7 @@ import { isChosen } from "../peers/contacts.ts";
 import type { Peer, PeerTable } from "../peers/peer_table.ts";
 import { isUnlinked, lacksSource } from "../peers/sources.ts";
 import { gossipMessageId, type Host } from "../transport/host.ts";
-import { consensusTopic, topicOf, transactionsTopic } from "../wire.ts";
+import { consensusTopic, hasFastBallot, topicOf, transactionsTopic } from "../wire.ts";
 import { createGossipStreams, type GossipStreams } from "./gossip_streams.ts";
 
 export type Topic = "transactions" | "consensus";
@@ -50,6 +50,7 @@ export interface GossipOptions {
   readonly peers: PeerTable;
   readonly nowMs: () => number;
   readonly isPoor: (peer: PeerKey) => boolean;
+  readonly hasFastFinality?: (() => boolean) | undefined;
   readonly isCutOff?: ((peer: PeerKey) => boolean) | undefined;
   /** Receives messages of the consensus topic. */
   readonly onMessage: (peer: Peer, message: Message) => void;
@@ -127,7 +128,7 @@ export function createGossip(options: GossipOptions): Gossip {
       });
     } else {
       if (!recent.has(hashOf(received.data))) options.onMessage(peer, decoded.message);
-      forward(peer, topic, received.data);
+      if (!hasFastBallot(decoded.message) || options.hasFastFinality?.() === true) forward(peer, topic, received.data);
     }
     return TopicValidatorResult.Ignore;
   }

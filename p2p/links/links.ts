@@ -20,6 +20,7 @@ import type { NetworkEvent, NetworkHandlers } from "../interface.ts";
 import type { NetworkLimits } from "../limits.ts";
 import type { AccountPace } from "../peers/account_pace.ts";
 import type { Peer, PeerTable } from "../peers/peer_table.ts";
+import type { FrameCost } from "../peers/throttle.ts";
 import { createDeadline } from "../requests/stream_io.ts";
 import { BATCH_PROTOCOL, CONSENSUS_PROTOCOL, type LinkStatus, lengthPrefixed, VALIDATOR_PROTOCOLS } from "../wire.ts";
 import { createDirectLink, type DirectLink, type LinkBreak } from "./direct_link.ts";
@@ -50,7 +51,7 @@ export interface LinksOptions {
   readonly pace: AccountPace;
   readonly peerOf: (connection: Connection) => Promise<Peer | undefined>;
   /** False for a frame that is beyond what a throttled peer may send. */
-  readonly isRead: (peer: Peer, bytes: number) => boolean;
+  readonly isRead: (peer: Peer, cost: FrameCost) => boolean;
   /** A frame of `types/message.ts`: type byte and encoding. */
   readonly onFrame: (peer: Peer, body: Uint8Array) => void;
   /** Transactions that came as a batch. */
@@ -121,13 +122,13 @@ export function createLinks(options: LinksOptions): Links {
         onBatch(batch) {
           const decoded = batchCodec.decode(alone(batch));
           if (!decoded.ok) return refuseMalformed(peer, `batch does not decode: ${decoded.reason}`);
-          if (!options.isRead(peer, 1)) return;
+          if (!options.isRead(peer, { bytes: 1, isConsensus: false })) return;
           options.onTransactions(peer, decoded.value);
           if (peer.sender.type === "validator") runs.noteBatch(peer.sender.validator, hashEach(decoded.value));
         },
         onRuns(body) {
           if (peer.linkRole !== "peerValidator" || peer.sender.type !== "validator") refuseMalformed(peer, "runs are for validators");
-          else if (options.isRead(peer, body.length)) runs.onFrame(peer.sender.validator, body);
+          else if (options.isRead(peer, { bytes: body.length, isConsensus: true })) runs.onFrame(peer.sender.validator, body);
         },
         onStatus: (status) => options.onStatus(peer, status),
         onDuplicate: (address) => {

@@ -52,6 +52,7 @@ export interface Peer {
   readonly gossipSendLimiter: RateLimiter;
   /** Frames of a throttled validator. */
   readonly frameLimiter: RateLimiter;
+  readonly consensusFrameLimiter: RateLimiter;
   /** Limit a builder's link traffic, its refused attempts to open a link, and its requests while it has one. */
   readonly builderFrameLimiter: RateLimiter;
   readonly builderByteLimiter: RateLimiter;
@@ -123,6 +124,7 @@ export function createPeer(options: {
     gossipLimiter: limiter(gossipRate, gossipRate),
     gossipSendLimiter: limiter(ASKED_SHARE * limits.gossipBytesPerSecondStranger, limits.gossipBytesPerSecondStranger / 2),
     frameLimiter: limiter(limits.throttledFramesPerSecond, limits.throttledFramesPerSecond),
+    consensusFrameLimiter: limiter(limits.throttledFramesPerSecond, (limits.throttledFramesPerSecond * limits.throttledRefillMs) / 1_000),
     builderFrameLimiter: limiter(limits.builderFramesPerSecond, limits.builderFramesPerSecond),
     builderByteLimiter: limiter(limits.builderBytesPerSecond, 2 * limits.builderBytesPerSecond),
     builderRequestLimiter: limiter(limits.builderRequestsPerSecond, limits.builderRequestsPerSecond),

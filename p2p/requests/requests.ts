@@ -1,11 +1,12 @@
 /** Request and response on `/sealstone/sync/1` and `/sealstone/chain/1`: one length-prefixed request and response per stream, in
  *  `it-pipe` pipelines.
  *
- *  Limits: requests in flight, in total and per peer, in both directions (excess is refused at once as `busy`); a deadline on everything,
+ *  Limits: requests in flight, shared and per peer, in both directions (excess is refused, but see VC1); a deadline on everything,
  *  which is extended while a response progresses at `responseBytesPerSecondMin` or faster; the size of a response; and for full nodes,
  *  requests and bytes per second. A full node paces itself to that rate. A peer that exceeds it is refused and may retry; only a flood of
  *  refused requests is penalized. So is a response that has the wrong type, has more than was requested, is too large, or is malformed. */
 
+import { setTimeout } from "node:timers";
 import type { Connection, Stream } from "@libp2p/interface";
 import { decode } from "it-length-prefixed";
 import { pipe } from "it-pipe";
@@ -22,6 +23,7 @@ import type { Peer, PeerTable } from "../peers/peer_table.ts";
 import { widenWindow } from "../transport/internals.ts";
 import { CHAIN_PROTOCOL, SYNC_PROTOCOL } from "../wire.ts";
 import { createPartTurns, rateWhenBusy } from "./part_turns.ts";
+import { createRequestSlots, type Slot } from "./request_slots.ts";
 import { createDeadline, type Deadline, endStream, isOversizeError, orAborted, writeMessage } from "./stream_io.ts";
 import { createGarbageCount } from "./young_garbage.ts";
 
@@ -40,6 +42,22 @@ export interface Requests {
 const END_MS = 1_000;
 /** As many bytes may be in flight as the connection has carried within this time, so nothing queues behind them for longer. */
 const CARRIED_MS = 1_000;
+/** VC2: what a validator may need before it can sign again. */
+const SERVED_WHILE_THROTTLED: ReadonlySet<SyncRequest["type"]> = new Set([
+  "block",
+  "transactions",
+  "timeoutCertificates",
+  "headers",
+  "blocks",
+  "boundaries",
+]);
+
+/** A peer's request that we have admitted. */
+interface Admitted {
+  readonly slot: Slot;
+  readonly isThrottled: boolean;
+  responseBytes: number;
+}
 
 export function createRequests(options: {
   /** Undefined for a full node. */
@@ -58,8 +76,8 @@ export function createRequests(options: {
   const underWay = new Set<Deadline>();
   /** Measured on the peer's last response with pages; 0 if that was slow. */
   const carriedBytes = new WeakMap<Peer, number>();
-  let outCount = 0;
-  let inCount = 0;
+  const slotsOut = createRequestSlots({ sharedMax: limits.requestsOutMax, queuedMax: limits.requestsOutPerPeerMax });
+  const slotsIn = createRequestSlots({ sharedMax: limits.requestsInMax, queuedMax: limits.requestsInPerPeerMax });
   const noteMoved = createGarbageCount();
   const awaitTurn = createPartTurns({
     bytesPerSecond: () =>
@@ -75,17 +93,19 @@ export function createRequests(options: {
   ): Promise<SyncResponse> {
     const peer = peers.get(key);
     if (peer === undefined) throw new NetworkError({ code: "gone", detail: `${key} is not connected`, cause: undefined });
-    if (outCount >= limits.requestsOutMax || peer.requestsOut >= limits.requestsOutPerPeerMax) {
+    const slot = peer.requestsOut < limits.requestsOutPerPeerMax ? slotsOut.take(peer.identity.validator) : undefined;
+    if (slot === undefined) {
       throw new NetworkError({ code: "busy", detail: "too many requests are under way", cause: undefined });
     }
-    if (wanted.type !== "parts" && !mayAsk(peer))
+    if (wanted.type !== "parts" && !mayAsk(peer)) {
+      slot.release();
       throw new NetworkError({ code: "busy", detail: "a full node may not ask more often", cause: undefined });
+    }
     const deadline = createDeadline(bounds.deadlineMs, `${wanted.type} request`);
     const onAbort = () => deadline.cancel(new NetworkError({ code: "aborted", detail: "caller gave up", cause: bounds.signal.reason }));
     if (bounds.signal.aborted) onAbort();
     bounds.signal.addEventListener("abort", onAbort, { once: true });
     underWay.add(deadline);
-    outCount++;
     peer.requestsOut++;
     let receivedBytes = 0;
     const onReceived = (bytes: number) => {
@@ -93,6 +113,7 @@ export function createRequests(options: {
       deadline.extend(earnedMs(bytes));
     };
     try {
+      if (slot.turn !== undefined) await orAborted(slot.turn, deadline.signal);
       const startMs = options.nowMs();
       const answer = await exchange(peer, wanted, { signal: deadline.signal, onReceived });
       if (wanted.type === "parts") carriedBytes.set(peer, options.nowMs() - startMs <= CARRIED_MS ? answer.length : 0);
@@ -102,7 +123,7 @@ export function createRequests(options: {
       carriedBytes.delete(peer);
       throw toNetworkError(error, { signal: deadline.signal, connection: peer.connection, receivedBytes });
     } finally {
-      outCount--;
+      slot.release();
       peer.requestsOut--;
       underWay.delete(deadline);
       bounds.signal.removeEventListener("abort", onAbort);
@@ -162,49 +183,63 @@ export function createRequests(options: {
     return decoded.value;
   }
 
-  function isRefused(peer: Peer): boolean {
-    if (inCount >= limits.requestsInMax || peer.requestsIn >= limits.requestsInPerPeerMax) return true;
-    if (peer.identity.validator !== undefined) return options.isPoor(peer.key);
-    if (requestLimiterOf(peer).take(1, options.nowMs())) return false;
+  function admit(peer: Peer): Admitted | undefined {
+    if (peer.requestsIn >= limits.requestsInPerPeerMax) return undefined;
+    const { validator } = peer.identity;
+    const isThrottled = validator !== undefined && options.isPoor(peer.key);
+    const slot = isThrottled ? slotsIn.takeOwn(validator) : slotsIn.take(validator);
+    if (slot === undefined) return undefined;
+    if (validator !== undefined || requestLimiterOf(peer).take(1, options.nowMs())) return { slot, isThrottled, responseBytes: 0 };
+    slot.release();
     if (!peer.refusalLimiter.take(1, options.nowMs())) penalize(peer, "flood");
-    return true;
+    return undefined;
+  }
+
+  /** VC2: a throttled validator's slot stays taken for as long as the request costs at a stranger's rates. */
+  function release({ slot, isThrottled, responseBytes }: Admitted): void {
+    if (!isThrottled) return slot.release();
+    const seconds = Math.max(1 / limits.strangerRequestsPerSecond, responseBytes / limits.strangerBytesPerSecond);
+    setTimeout(() => slot.release(), 1_000 * seconds).unref();
   }
 
   async function serve(stream: Stream, connection: Connection): Promise<void> {
     const peer = peers.get(connection.remotePeer.toString() as PeerKey);
-    if (peer === undefined || isRefused(peer)) {
+    const admitted = peer && admit(peer);
+    if (peer === undefined || admitted === undefined) {
       stream.abort(new Error("request refused"));
       return;
     }
     const deadline = createDeadline(limits.serveDeadlineMs, "answering a request");
     underWay.add(deadline);
-    inCount++;
     peer.requestsIn++;
     try {
-      await answer(peer, stream, deadline);
+      await answer(peer, stream, deadline, admitted);
     } catch (error) {
       stream.abort(error instanceof Error ? error : new Error(String(error)));
       options.onUnanswered(peer, describeError(error));
     } finally {
-      inCount--;
+      release(admitted);
       peer.requestsIn--;
       underWay.delete(deadline);
       deadline.clear();
     }
   }
 
-  async function answer(peer: Peer, stream: Stream, deadline: Deadline): Promise<void> {
+  async function answer(peer: Peer, stream: Stream, deadline: Deadline, admitted: Admitted): Promise<void> {
     const { signal } = deadline;
     const question = pipe(stream, (source) => decode(source, { maxDataLength: syncRequestCodec.bytesMax }), firstMessage);
     const bytes = await orAborted(question, signal);
     // The connection closed after the stream was opened but before the request arrived, as at a restart.
     if (bytes === undefined) throw new NetworkError({ code: "gone", detail: "nothing was asked", cause: undefined });
+    if (admitted.slot.turn !== undefined) await orAborted(admitted.slot.turn, signal);
+    if (stream.status === "reset") throw new NetworkError({ code: "gone", detail: "the peer no longer waits", cause: undefined });
     const decoded = syncRequestCodec.decode(bytes);
     if (!decoded.ok) {
       penalize(peer, "malformedMessage");
       throw new NetworkError({ code: "invalid", detail: "request does not decode", cause: undefined });
     }
     let wanted = decoded.value;
+    if (admitted.isThrottled && !SERVED_WHILE_THROTTLED.has(wanted.type)) return stream.abort(new Error("request refused"));
     if (wanted.type === "parts") {
       wanted = { ...wanted, names: wanted.names.slice(0, await orAborted(awaitTurn(peer.key, wanted.names.length), signal)) };
       // The shared rate replaces the peer's own limit, so this request is refunded (E29).
@@ -215,6 +250,7 @@ export function createRequests(options: {
       throw new NetworkError({ code: "invalid", detail: `our own answer is not one to a ${wanted.type} request`, cause: undefined });
     }
     const encoded = new Uint8ArrayList(...encodeResponseInPlace(response));
+    admitted.responseBytes = encoded.length;
     if (response.type !== "parts") await checkSize(peer, encoded.length);
     await writeMessage(stream, encoded, { signal, onProgress: (bytes) => deadline.extend(earnedMs(bytes)) });
     noteMoved(encoded.length);

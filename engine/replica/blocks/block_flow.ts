@@ -8,6 +8,7 @@ import type { BlockHash } from "../../../types/ids.ts";
 import type { PeerKey } from "../../../types/sender.ts";
 import type { SyncResponse } from "../../../types/sync/sync.ts";
 import type { SyncRequest } from "../../../types/sync/sync_request.ts";
+import { isFastKind } from "../../../types/votes/fast_finality.ts";
 import { type Context, penalizePeer, sendRequest } from "../context.ts";
 import type { HashedHeader, ServedBlock } from "./catch_up_state.ts";
 import { parseBody, proposalOf } from "./recovery.ts";
@@ -119,7 +120,13 @@ export function takeServed(context: Context, blockHash: BlockHash): ServedBlock 
   if (served === undefined || isBegun(served)) return undefined;
   context.blocks.catchUp.served.delete(blockHash);
   if (served.openings.length > 0) context.blocks.catchUp.slowOpenings = 0;
-  return served;
+  return context.application.query("fastFromHeight") === undefined ? { ...served, block: withoutFastJustification(served.block) } : served;
+}
+
+/** FN5: a downloaded block's justification is not verified. One with a kind of fast finality would raise the store's format, and earlier
+ *  releases would penalize us for serving it. */
+export function withoutFastJustification(block: Block): Block {
+  return isFastKind(block.parentCertificate?.ballot.kind) ? { ...block, parentCertificate: undefined, timeoutCertificates: [] } : block;
 }
 
 /** Keeps the blocks that match their hashes and ignores those no longer needed. Returns false if none was useful; a timer then retries,

@@ -10,7 +10,7 @@ import { Height } from "../../../types/ids.ts";
 import { RANGE_BLOCKS_MAX, STATE_SYNC_BLOCKS } from "../../../types/limits.ts";
 import type { SyncResponse } from "../../../types/sync/sync.ts";
 import type { SyncRequest } from "../../../types/sync/sync_request.ts";
-import { isBodyUnderRoot } from "../blocks/block_flow.ts";
+import { isBodyUnderRoot, withoutFastJustification } from "../blocks/block_flow.ts";
 import type { HashedHeader } from "../blocks/catch_up_state.ts";
 import { validatePage } from "../blocks/header_flow.ts";
 import type { KeptPart, LoadedHistory } from "./interface.ts";
@@ -148,8 +148,9 @@ export function createLoading(
     }
     if (request.type !== "blocks" || response.type !== "blocks") return "wrong";
     const isRight = response.blocks.every((block, index) => hashHeader(block.header) === request.hashes[index] && isBodyUnderRoot(block));
+    const stored = response.blocks.map(withoutFastJustification);
     return isRight
-      ? keep(response.blocks.map((block, index) => ({ name: request.hashes[index] as string, bytes: blockCodec.encode(block) })))
+      ? keep(stored.map((block, index) => ({ name: request.hashes[index] as string, bytes: blockCodec.encode(block) })))
       : "wrong";
   }
 

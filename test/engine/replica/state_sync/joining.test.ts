@@ -1,14 +1,17 @@
 /** E25 to E30 on simulated clusters: what common heights promise, who begins with a snapshot, and what its headers have to meet. */
 
 import t from "tap";
+import { bidHashOf, bodyRootOf, hashHeader, hashTransaction, listsRootOf } from "../../../../crypto/hashes.ts";
 import type { Checkpoint } from "../../../../engine/replica/state_sync/interface.ts";
 import { knownBlocksOf } from "../../../../engine/replica/state_sync/known_blocks.ts";
 import { createLoading } from "../../../../engine/replica/state_sync/loading.ts";
 import { type OfferRules, validateOffer } from "../../../../engine/replica/state_sync/offers.ts";
 import type { Fact } from "../../../../simulator/trace/facts.ts";
 import { assert } from "../../../../types/assert.ts";
+import { blockCodec } from "../../../../types/blocks/block.ts";
 import { type BlockHash, Height } from "../../../../types/ids.ts";
 import type { SyncResponse } from "../../../../types/sync/sync.ts";
+import { block as sample } from "../../../conformance/samples.ts";
 import { readCorpusScenario, runScenario } from "../../../support/simulator.ts";
 
 const APART = 16;
@@ -57,6 +60,21 @@ t.test("E27: validateOffer: a root, a proof or a chain that is not what was cert
   t.equal(validateOffer(offer, { ...rules, isFinalityProven: () => false }), undefined);
   t.equal(validateOffer(offer, { ...rules, planOf: () => undefined }), undefined);
   t.equal(validateOffer(offer, { ...rules, commonHeightsApart: 4_096 }), undefined);
+});
+
+t.test("FN5: createLoading: a block comes with a KC for its parent, it is kept without its justification", async (t) => {
+  const offer = validateOffer(offered as Offered, rules);
+  const succession = { ends: [], validatorsAt: () => ({ set: { epoch: 0 } }) };
+  const known = offer && knownBlocksOf(offer, { succession, checkpoint: undefined, finalHeight: Height.ZERO });
+  const { parentCertificate: parent, transactions, lists, bid } = sample;
+  assert(offer !== undefined && known !== undefined && parent !== undefined, "the fixtures are good");
+  const roots = { bodyRoot: bodyRootOf(transactions.map(hashTransaction)), listsRoot: listsRootOf(lists), bidHash: bidHashOf(bid) };
+  const header = { ...sample.header, ...roots };
+  const block = { ...sample, header, parentCertificate: { ...parent, ballot: { ...parent.ballot, kind: "keep" as const } } };
+  const name = hashHeader(header);
+  const request = { type: "blocks", fromHeight: header.height, hashes: [name], openingsFrom: 0 } as const;
+  const kept = createLoading(offer, { known, ends: [] }).accept(request, { type: "blocks", blocks: [block], openings: [[]] });
+  t.same(kept, [{ name, bytes: blockCodec.encode({ ...block, parentCertificate: undefined, timeoutCertificates: [] }) }]);
 });
 
 t.test("E25: createLoading: the checkpoint is on the chain or the snapshot is foreign", async (t) => {

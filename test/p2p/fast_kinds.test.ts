@@ -1,0 +1,54 @@
+/** Forwarding of the ballot kinds that earlier releases cannot decode, over real networks on loopback. */
+
+import t from "tap";
+import { ValidatorIndex, View } from "../../types/ids.ts";
+import type { Message } from "../../types/message.ts";
+import type { Certificate } from "../../types/votes/vote.ts";
+import { proposal } from "../conformance/samples.ts";
+import { certificateMessage, hasCertificate } from "./builder_support.ts";
+import { addressesOf, startNode, stopAll, type TestNode, until, validatorsOf } from "./support.ts";
+
+function fastMessages(view: number): Message[] {
+  const parent = proposal.parentCertificate as Certificate;
+  return (["fastVote", "keep"] as const).flatMap((kind): Message[] => {
+    const ballot = { ...parent.ballot, kind, view: View.of(view) };
+    return [
+      { type: "vote", vote: { ballot, validator: ValidatorIndex.of(1), signature: parent.signature } },
+      { type: "certificate", certificate: { ...parent, ballot } },
+      { type: "proposal", proposal: { ...proposal, parentCertificate: { ...parent, ballot } } },
+    ];
+  });
+}
+
+const countAt = ({ messages }: TestNode): number =>
+  messages.filter(({ message }) => message.type !== "certificate" || message.certificate.ballot.kind !== "timeout").length;
+
+t.test("FN5: fast votes and keeps are passed on, from a link and from gossip, only once fast finality is on", async (t) => {
+  const validators = validatorsOf(3);
+  let isOn = false;
+  const relay = await startNode({ validators, self: ValidatorIndex.of(0), hasFastFinality: () => isOn });
+  const peers = [addressesOf(relay, 0)];
+  const author = await startNode({ validators, self: ValidatorIndex.of(1), peers });
+  const fullNode = await startNode({ validators, self: undefined, listen: [], peers });
+  const unlinked = await startNode({ validators, self: ValidatorIndex.of(2), peers });
+  t.teardown(() => stopAll([relay, author, fullNode, unlinked]));
+  let view = 0;
+  /** Streams keep their order, so all that was passed on has arrived once a later TC has. */
+  async function send(messages: readonly Message[]): Promise<void> {
+    for (const message of messages) author.network.broadcast(message);
+    const views: number[] = [];
+    await until("a later TC", () => {
+      views.push(++view);
+      author.network.broadcast(certificateMessage(view));
+      return [fullNode, unlinked].every((node) => views.some((each) => hasCertificate(node, each)));
+    });
+  }
+  await send([]);
+  await send(fastMessages(1));
+  t.ok(countAt(relay) >= 6, "the node itself gets them, since it may be behind");
+  t.same([countAt(fullNode), countAt(unlinked)], [0, 0]);
+  isOn = true;
+  await send(fastMessages(2));
+  t.ok(countAt(fullNode) >= 4);
+  t.equal(countAt(unlinked), 6);
+});
