@@ -4,5 +4,4 @@ import { defineModule } from "./declaration.ts";
 
 export const fastFinality = defineModule({ id: 24, name: "fastFinality", version: 1 });
 
-export const FINALITY_MODES = ["standard", "fast"] as const;
-export type FinalityMode = (typeof FINALITY_MODES)[number];
+export type FinalityMode = "standard" | "fast";
