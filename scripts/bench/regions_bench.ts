@@ -32,7 +32,7 @@ const SIZES: readonly Size[] = [
   { validators: 7, down: 0, placements: 24 },
   { validators: 7, down: 1, placements: 24 },
   { validators: 7, down: 2, placements: 24 },
-  { validators: 10, down: 0, placements: 12 },
+  { validators: 10, down: 0, placements: 6 },
   { validators: 21, down: 0, placements: 1 },
 ];
 /** By then a validator that is down has lost its first turns. */
