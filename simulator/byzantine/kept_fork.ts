@@ -15,6 +15,8 @@ interface Fork {
 }
 
 const FORK = "keptFork";
+/** On real processes the other colluders must have learned of the fork before the honest votes reach them. */
+const SHARING_MS = 50;
 
 const forkOf = ({ shared }: ByzantineContext): Fork | undefined => sharedMapOf<Fork>(shared, FORK, 1).get(FORK);
 
@@ -33,7 +35,8 @@ export function createKeptFork(): Strategy {
       const fork = forkOf(context);
       if (fork === undefined || (view > 0 && view < fork.view)) return unchanged(message);
       const isMeant = message.type === "proposal" && (hashOf(message.proposal) === fork.finalHash) === isInFirstHalf(to, context);
-      return isMeant || message.type === "transactions" || message.type === "response" ? unchanged(message) : [];
+      if (isMeant) return [{ message, delayMs: SHARING_MS }];
+      return message.type === "transactions" || message.type === "response" ? unchanged(message) : [];
     },
     onReceive(message, from, context) {
       const fork = forkOf(context);

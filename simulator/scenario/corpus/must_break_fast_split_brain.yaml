@@ -6,11 +6,12 @@ name: must_break_fast_split_brain
 seed: 35103
 validators: 4
 finality: fast
-workload: { clients: 2, perSecond: 100 }
+protocol: { deltaMsMin: 400 }
+workload: { clients: 2, perSecond: 20 }
 faults:
   - { type: partition, groups: [[0, 2, 3], [1, 2, 3]] }
 byzantine:
   - { validator: 2, strategy: splitBrain }
   - { validator: 3, strategy: splitBrain }
-phases: { faultsMs: 3s }
+phases: { faultsMs: 10s }
 expect: break

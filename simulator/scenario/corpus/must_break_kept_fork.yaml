@@ -7,11 +7,12 @@ name: must_break_kept_fork
 seed: 35104
 validators: 4
 finality: fast
-workload: { clients: 2, perSecond: 100 }
+protocol: { deltaMsMin: 400 }
+workload: { clients: 2, perSecond: 20 }
 faults:
   - { type: partition, groups: [[0, 2, 3], [1, 2, 3]] }
 byzantine:
   - { validator: 2, strategy: keptFork }
   - { validator: 3, strategy: keptFork }
-phases: { faultsMs: 3s }
+phases: { faultsMs: 10s }
 expect: break
