@@ -200,7 +200,7 @@ export const LONG_TESTS: readonly string[] = [
   "test/simulator/byzantine/strategies_forgery.test.ts",
   "test/simulator/byzantine/strategies_run.test.ts",
   "test/simulator/epochs/scenarios.test.ts",
-  "test/simulator/fast_finality/scenarios.test.ts",
+  "test/simulator/fast_schedules.test.ts",
   "modules/markets/test/model_comparison.test.ts",
   "modules/markets/test/nasdaq.test.ts",
   "test/simulator/fast_finality.test.ts",
