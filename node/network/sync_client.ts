@@ -3,15 +3,15 @@
  *  `requestFailed`. */
 
 import { randomInt } from "node:crypto";
-import { hashTransaction } from "../../crypto/hashes.ts";
 import type { ReplicaEffect, ReplicaInput } from "../../engine/replica/interface.ts";
 import { NetworkError } from "../../p2p/errors.ts";
 import type { Network } from "../../p2p/interface.ts";
 import type { PeerKey } from "../../types/sender.ts";
-import { isEmptyResponse, type SyncResponse } from "../../types/sync/sync.ts";
+import type { SyncResponse } from "../../types/sync/sync.ts";
 import type { SyncRequest } from "../../types/sync/sync_request.ts";
 import { messageOf } from "../command/failure.ts";
 import { askOlder } from "./older_peers.ts";
+import { ATTEMPTS_MAX, createPeerChoice, isHelpful } from "./peer_choice.ts";
 import { createRequestSize } from "./request_size.ts";
 
 export type RequestEffect = Extract<ReplicaEffect, { readonly type: "request" }>;
@@ -30,25 +30,18 @@ export interface SyncClient {
   stop(): void;
 }
 
-/** Peers asked for one request, one after the other. */
-const ATTEMPTS_MAX = 3;
-
 export function createSyncClient(options: SyncClientOptions): SyncClient {
   const { network, submit, nowMs = () => performance.now() } = options;
   const controller = new AbortController();
   const size = createRequestSize();
-  let turn = 0;
+  const choosePeers = createPeerChoice(randomInt);
 
-  /** The validators, rotated for each request. If none is connected, any peer that has reported its status. FF13: a single validator
-   *  may hold a block's transactions. They are asked for from a random start, because a rotation that all requests share can give a
-   *  repeated request the same peers every time. */
-  function anyValidators({ type }: SyncRequest): PeerKey[] {
+  /** The validators. If none is connected, any peer that has reported its status. */
+  function anyValidators(request: SyncRequest): PeerKey[] {
     const known = network.peers.filter(({ status }) => status !== undefined);
     const validators = network.peers.filter(({ validator }) => validator !== undefined);
     const linked = (validators.length > 0 ? validators : known).map(({ peer }) => peer);
-    if (linked.length === 0) return [];
-    const start = type === "transactions" ? randomInt(linked.length) : turn++ % linked.length;
-    return [...linked.slice(start), ...linked.slice(0, start)];
+    return choosePeers(linked, request);
   }
 
   /** Translates the request for peers of an older release. */
@@ -82,7 +75,7 @@ export function createSyncClient(options: SyncClientOptions): SyncClient {
         if (nowMs() <= dueMs) size.onAnswer();
         else size.onDeadline();
         unhelpful.add(peer);
-        if (isEmptyResponse(response) || isUnasked(request, response)) empty ??= { from: peer, response };
+        if (!isHelpful(request, response)) empty ??= { from: peer, response };
         else finish({ from: peer, response });
       } catch (error) {
         if (answered.signal.aborted) return;
@@ -125,13 +118,6 @@ export function createSyncClient(options: SyncClientOptions): SyncClient {
       controller.abort();
     },
   };
-}
-
-/** FF13: a response with other transactions must not end the request, or a liar could cancel every slow response of an honest peer. One
- *  wanted transaction is progress, so only the first is hashed. */
-function isUnasked(request: SyncRequest, response: SyncResponse): boolean {
-  const first = response.type === "transactions" ? response.transactions[0] : undefined;
-  return request.type === "transactions" && (first === undefined || !request.hashes.includes(hashTransaction(first)));
 }
 
 async function isOverWithin(work: Promise<void>, ms: number): Promise<boolean> {

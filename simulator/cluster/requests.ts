@@ -2,9 +2,10 @@
  *  deadline, and ends with exactly one `response` or `requestFailed`. */
 
 import type { ReplicaEffect, ReplicaInput } from "../../engine/replica/interface.ts";
+import { ATTEMPTS_MAX, createPeerChoice, isHelpful } from "../../node/network/peer_choice.ts";
 import { createSlicedSyncServer, type SyncServerOptions } from "../../node/network/sync_server.ts";
 import { COMMON_HEIGHTS_APART, RANGE_BYTES_MAX } from "../../types/limits.ts";
-import { isEmptyResponse, type SyncResponse } from "../../types/sync/sync.ts";
+import type { SyncResponse } from "../../types/sync/sync.ts";
 import type { SyncRequest } from "../../types/sync/sync_request.ts";
 import { createStream } from "../trace/streams.ts";
 import type { Host } from "./host.ts";
@@ -18,7 +19,6 @@ export interface Requests {
   clear(): void;
 }
 
-const ATTEMPTS_MAX = 3;
 /** Limit on one validator's open requests; further ones fail at once. */
 const OPEN_MAX = 256;
 
@@ -54,14 +54,7 @@ export function createRequests(options: {
   const { self, host, input } = options;
   const open = new Map<number, Open>();
   const stream = createStream(host.world.scenario.seed, `requests of ${self}`);
-  let turn = 0;
-
-  function anyValidators({ type }: SyncRequest): number[] {
-    const linked = host.linked(self);
-    if (linked.length === 0) return [];
-    const start = type === "transactions" ? stream.below(linked.length) : turn++ % linked.length;
-    return [...linked.slice(start), ...linked.slice(0, start)];
-  }
+  const choosePeers = createPeerChoice((bound) => stream.below(bound));
 
   function finish(request: Open, result: { readonly from: number; readonly response: SyncResponse } | undefined): void {
     const { requestId } = request.effect;
@@ -93,7 +86,7 @@ export function createRequests(options: {
   return {
     perform(effect) {
       const named = effect.candidates.map((peer) => host.validatorOf(peer)).filter((index) => index !== undefined && index !== self);
-      const candidates = (named.length > 0 ? (named as number[]) : anyValidators(effect.request)).slice(0, ATTEMPTS_MAX);
+      const candidates = (named.length > 0 ? (named as number[]) : choosePeers(host.linked(self), effect.request)).slice(0, ATTEMPTS_MAX);
       const endUs = host.scheduler.nowUs + effect.deadlineMs * 1_000;
       const request: Open = { effect, candidates, endUs, attempt: 0, unhelpful: [], empty: undefined };
       if (open.size >= OPEN_MAX || candidates.length === 0) {
@@ -110,7 +103,7 @@ export function createRequests(options: {
       const request = open.get(requestId);
       // The transport matches a response to the peer that was asked, and ignores any other.
       if (request === undefined || request.candidates[request.attempt - 1] !== from) return;
-      if (!isEmptyResponse(response)) return finish(request, { from, response });
+      if (isHelpful(request.effect.request, response)) return finish(request, { from, response });
       request.empty ??= { from, response };
       attempt(request);
     },

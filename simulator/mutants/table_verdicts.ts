@@ -3,7 +3,7 @@
 import type { Mutant } from "./mutant.ts";
 
 const BODY_FLOW = "engine/replica/blocks/body_flow.ts";
-const SYNC_CLIENT = "node/network/sync_client.ts";
+const PEER_CHOICE = "node/network/peer_choice.ts";
 const VERDICT_TEST = "test/engine/replica/blocks/one_verdict.test.ts";
 const FETCH_TEST = "test/node/network/missing_transactions.test.ts";
 
@@ -66,17 +66,17 @@ const MUTANTS: readonly Omit<Mutant, "rule" | "class">[] = [
   },
   {
     name: "any-transactions-end-request",
-    file: SYNC_CLIENT,
-    find: " || isUnasked(request, response)",
+    file: PEER_CHOICE,
+    find: " && request.hashes.includes(hashTransaction(first))",
     replace: "",
     what: "A peer ends a request for missing transactions by sending others.",
     test: FETCH_TEST,
   },
   {
     name: "transactions-from-same-peers",
-    file: SYNC_CLIENT,
-    find: "randomInt(linked.length)",
-    replace: "turn++ % linked.length",
+    file: PEER_CHOICE,
+    find: "below(peers.length - ATTEMPTS_MAX + 1)",
+    replace: "0",
     what: "A repeated request for missing transactions can go to the same peers for ever.",
     test: FETCH_TEST,
   },

@@ -41,8 +41,8 @@ t.test("FF13: a peer answers with other transactions, the next one is asked", as
 t.test("FF13: as many requests are repeated as there are peers, each still reaches every peer", async (t) => {
   const ask = clientOf([[], [], [], [], [], [WANTED]]);
   const sources = new Set<string | undefined>();
-  // A round misses the holder with a chance of one half.
-  for (let round = 0; round < 64 && !sources.has("5"); round++) {
+  // A round misses the holder with a chance of three quarters.
+  for (let round = 0; round < 160 && !sources.has("5"); round++) {
     sources.add(await ask(REQUEST));
     for (let other = 0; other < 5; other++) await ask({ type: "transactions", hashes: [hashTransaction(Uint8Array.of(9, other))] });
   }
