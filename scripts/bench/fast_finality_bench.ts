@@ -11,7 +11,6 @@ const COMPARED = ["from submission to final, p50", "a view, one validator"];
 export const FAST_FINALITY_BENCHES: readonly ClusterBench[] = [
   benchOf("fast-4", { validators: 4, down: 0 }),
   benchOf("fast-4-down", { validators: 4, down: 1 }),
-  benchOf("fast-7", { validators: 7, down: 0 }),
 ];
 
 function benchOf(name: string, size: { readonly validators: number; readonly down: number }): ClusterBench {
