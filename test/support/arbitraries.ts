@@ -107,7 +107,7 @@ export const ballots: fc.Arbitrary<Ballot> = ballotsOf(voteKinds);
 
 export const signedVotes: fc.Arbitrary<SignedVote> = record({ ballot: ballots, validator: indices, signature: bytesOf(96) });
 
-function certificatesOf(kinds: fc.Arbitrary<VoteKind>): fc.Arbitrary<Certificate> {
+export function certificatesOf(kinds: fc.Arbitrary<VoteKind>): fc.Arbitrary<Certificate> {
   const signers = fc.uniqueArray(indices, { maxLength: 20 }).map(Signers.of);
   return record({ ballot: ballotsOf(kinds), signers, signature: bytesOf(96) });
 }

@@ -2,14 +2,15 @@
 
 import fc from "fast-check";
 import type { ChainId } from "../../types/ids.ts";
-import { blockHeaders, certificates, hashes, integersFrom, record, validatorSets } from "./arbitraries.ts";
+import { blockHeaders, certificatesOf, hashes, integersFrom, record, validatorSets } from "./arbitraries.ts";
 
 const bytes = fc.uint8Array({ maxLength: 40 });
 
 const finalities = record({
   set: validatorSets.map((set) => ({ ...set, validators: set.validators.slice(0, 2) })),
   headers: fc.array(blockHeaders, { minLength: 1, maxLength: 2 }),
-  certificate: certificates,
+  // FF14: the codec refuses the kinds of fast finality.
+  certificate: certificatesOf(fc.constantFrom("vote", "commit", "timeout")),
 });
 
 const proofs = record({
