@@ -127,7 +127,8 @@ export function createGossip(options: GossipOptions): Gossip {
         if (isValid) forward(peer, topic, received.data);
       });
     } else {
-      if (!recent.has(hashOf(received.data))) options.onMessage(peer, decoded.message);
+      // A direct frame cancels only one copy: consensus may have dropped it, as it does an early keep (FF12), and needs the repetition.
+      if (!recent.delete(hashOf(received.data))) options.onMessage(peer, decoded.message);
       if (!hasFastBallot(decoded.message) || options.hasFastFinality?.() === true) forward(peer, topic, received.data);
     }
     return TopicValidatorResult.Ignore;

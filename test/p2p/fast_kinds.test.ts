@@ -6,7 +6,7 @@ import type { Message } from "../../types/message.ts";
 import type { Certificate } from "../../types/votes/vote.ts";
 import { proposal } from "../conformance/samples.ts";
 import { certificateMessage, hasCertificate } from "./builder_support.ts";
-import { addressesOf, startNode, stopAll, type TestNode, until, validatorsOf } from "./support.ts";
+import { addressesOf, startNode, stopAll, TEST_LIMITS, type TestNode, until, validatorsOf } from "./support.ts";
 
 function fastMessages(view: number): Message[] {
   const parent = proposal.parentCertificate as Certificate;
@@ -51,4 +51,26 @@ t.test("FN5: fast votes and keeps are passed on, from a link and from gossip, on
   await send(fastMessages(2));
   t.ok(countAt(fullNode) >= 4);
   t.equal(countAt(unlinked), 6);
+});
+
+t.test("FF12: a keep that another validator has sent directly, is handed over again when its author repeats it by gossip", async (t) => {
+  const shared = { validators: validatorsOf(3), limits: { ...TEST_LIMITS, gossipSeenMs: 200 }, hasFastFinality: () => true };
+  const relay = await startNode({ ...shared, self: ValidatorIndex.of(0) });
+  const peers = [addressesOf(relay, 0)];
+  const author = await startNode({ ...shared, self: ValidatorIndex.of(1), peers });
+  const unlinked = await startNode({ ...shared, self: ValidatorIndex.of(2), peers });
+  t.teardown(() => stopAll([relay, author, unlinked]));
+  let view = 0;
+  await until("a TC by gossip", () => {
+    author.network.broadcast(certificateMessage(++view));
+    return unlinked.messages.length > 0;
+  });
+  const keep = fastMessages(1).findLast(({ type }) => type === "vote") as Message;
+  relay.network.send(ValidatorIndex.of(2), keep);
+  await until("the direct copy", () => countAt(unlinked) === 1);
+  await until("a repetition", () => {
+    author.network.broadcast(keep);
+    return countAt(unlinked) > 1;
+  });
+  t.match(unlinked.messages.at(-1), { from: { type: "relay" }, message: { vote: { ballot: { kind: "keep" } } } });
 });
