@@ -124,6 +124,12 @@ async function checkFaucet(t: Test, page: Page, { url, chainId }: Testnet): Prom
   t.match(await page.locator(".operations tbody").textContent(), /^Payment of 0\.000500 USD to fafa.*Failed: payee has no account Code 13/);
   await page.getByRole("link", { name: /^Block / }).click();
   await page.getByRole("cell", { name: "Failed: payee has no account" }).waitFor();
+  await lieAbout(page, /\/certificates\//, [/"signers":\[[\d,]*\]/, '"signers":[0]']);
+  await page.reload();
+  await page.locator(".title .seal.proven").waitFor();
+  await page.getByText("signed by 1 validator").waitFor();
+  t.match(await page.locator("main").textContent(), /Final by \(unverified\)/, "the seal does not cover the node's list of signers");
+  await page.unrouteAll({ behavior: "wait" });
 }
 
 /** What `npm run screenshots` writes for the README. */

@@ -38,7 +38,7 @@ export function BlockPage({ node, name, units }: { readonly node: string; readon
         facts={[
           ["Time", dateText(timeMs)],
           ["Proposed by", `v${proposer}, in view ${numberText(view)}`],
-          ["Final by", finality ? certificateText(finality, height) : "…"],
+          ["Final by (unverified)", finality ? certificateText(finality, height) : "…"],
           ["Built by", builder === undefined ? "its proposer" : <a href={`#/account/${builder}`}>{shortHash(builder)}</a>],
           ...(builder === undefined ? [] : [["Paid to the proposer", units.amountText(units.feeAsset, paid)] as const]),
           ["Transactions", `${numberText(transactionCount)}, ${numberText(sealedCount)} of them sealed`],
