@@ -1,5 +1,6 @@
 /** Reads a genesis from its JSON, as files and nodes give it. The chain id is its hash, so a client that knows the chain id can take the genesis
- *  from anybody. Only `members.epochRules2FromHeight` is outside the hash, and no client relies on it. */
+ *  from anybody. Only `members.epochRules2FromHeight` and a plan with fast finality alone are outside the hash, and no client relies on
+ *  them. */
 
 import "./codecs.ts";
 

@@ -22,6 +22,7 @@ import {
   ZERO_HASH,
 } from "../types/ids.ts";
 import { BLOCK_TRANSACTIONS_MAX } from "../types/limits.ts";
+import { hashedPlanOf } from "../types/modules/hashed_plan.ts";
 import { type InclusionList, inclusionListsCodec } from "../types/sealing/inclusion_list.ts";
 import { TAGS } from "../types/votes/signing.ts";
 import { totalWeightOf, type ValidatorSet, type ValidatorSetContext, validatorSetCodec } from "../types/votes/validator_set.ts";
@@ -168,7 +169,7 @@ export function validatorSetContext(set: ValidatorSet): ValidatorSetContext {
 
 /** The chain id is the hash of the whole genesis: nodes with different genesis files cannot exchange a signature. */
 export function chainIdOf(genesis: Genesis): ChainId {
-  return hashTagged(TAGS.genesis, genesisCodec.encode(genesis));
+  return hashTagged(TAGS.genesis, genesisCodec.encode({ ...genesis, plan: hashedPlanOf(genesis.plan) }));
 }
 
 /** Genesis has no header. Its block hash is SHA-256(header tag ‖ chain id), which no header can collide with, since the lengths differ. */

@@ -27,16 +27,21 @@ import { bytesOfChunk } from "../types/sync/chunk.ts";
 import { NO_SENDER, type PlainReader } from "../types/transactions/plain.ts";
 import { type Outcome, ReceiptColumn } from "../types/transactions/receipt_column.ts";
 
-const ROOT_TAG = asciiBytes("sealstone null application/1");
+/** FF15: the chain id does not cover the finality, so the root does. */
+const ROOT_TAGS: Readonly<Record<FinalityMode, Uint8Array>> = {
+  standard: asciiBytes("sealstone null application/1"),
+  fast: asciiBytes("sealstone null application, fast/1"),
+};
 const EXPIRY_NEVER = Height.of(Number.MAX_SAFE_INTEGER);
 const SUCCESS: Outcome = { code: 0, operationCodes: [0] };
 const SNAPSHOT_BYTES = 40;
 
 export function createNullApplication(options: { readonly chainId: ChainId; readonly finality?: FinalityMode }): Application {
-  const { chainId, finality } = options;
+  const { chainId, finality = "standard" } = options;
+  const rootTag = ROOT_TAGS[finality];
   const queries = finality === "fast" ? { fastFromHeight: () => Height.ZERO } : EMPTY_QUERIES;
   let height = Height.ZERO;
-  let root: Uint8Array = sha256(concatBytes([ROOT_TAG, fromHex(chainId)]));
+  let root: Uint8Array = sha256(concatBytes([rootTag, fromHex(chainId)]));
 
   function execute(block: ExecutableBlock): ExecutionResult {
     assert(block.height === Height.next(height), "blocks are executed in order of height");
@@ -44,7 +49,7 @@ export function createNullApplication(options: { readonly chainId: ChainId; read
     assert(block.built === undefined && block.bundle === undefined, "nobody builds blocks of opaque bytes");
     const hashes = hashesOf(block.transactions);
     const bodyRoot = fromHex(bodyRootOf(hashes));
-    root = sha256(concatBytes([ROOT_TAG, root, uint64(block.height), uint64(block.timeMs), bodyRoot]));
+    root = sha256(concatBytes([rootTag, root, uint64(block.height), uint64(block.timeMs), bodyRoot]));
     height = block.height;
     return { stateRoot: toHex<StateRoot>(root), receipts: new ReceiptColumn(hashes, new Array<Outcome>(hashes.length).fill(SUCCESS)) };
   }

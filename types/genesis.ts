@@ -7,7 +7,8 @@
  *  8: one of the others, plus an upgrade plan for height 0.
  *  9: one of the others, plus markets that are open from the start.
  *
- *  No format holds `members.epochRules2FromHeight` (E41), so a running chain can set it and keep its id. */
+ *  No format holds `members.epochRules2FromHeight` (E41), so a running chain can set it and keep its id. A plan that only switches fast
+ *  finality on is encoded, but left out of the chain id (FF15). */
 
 import { assert } from "./assert.ts";
 import { type Codec, defineCodec, hashFromBytes, hashToBytes, ssz } from "./codec.ts";

@@ -1,5 +1,6 @@
 /** Proves a transaction's result, and explains it. */
 
+import { hashedPlanOf } from "../../types/modules/hashed_plan.ts";
 import { MODULE_CODE_DESCRIPTIONS, MODULE_CODES } from "../../types/modules/result_codes.ts";
 import {
   OPERATION_CODE_DESCRIPTIONS,
@@ -47,7 +48,8 @@ const asPassing = (failure: Failure): Failure =>
   failure.reason === "unanswered" && canRetry(failure.failure) ? fail("behind", failure.advice) : failure;
 
 /** X59. The genesis decides, so that a node cannot avoid the proof by denying that there is one. */
-const commitsToResults = ({ genesis }: GenesisAnswer): boolean => genesis.markets !== undefined || (genesis.plan?.modules.length ?? 0) > 0;
+const commitsToResults = ({ genesis }: GenesisAnswer): boolean =>
+  genesis.markets !== undefined || (hashedPlanOf(genesis.plan)?.modules.length ?? 0) > 0;
 
 interface Explanation {
   readonly name: string;

@@ -266,7 +266,11 @@ export const genesisSchema = strict({
   markets: marketsSchema.optional().describe("Enables order books."),
   listings: listingsSchema.optional().describe("The markets that are open from the start. `markets.list` of a template sets it."),
   members: membersSchema.optional().describe("Enables validator set changes and slashing. In a template, `{}` takes all defaults."),
-  plan: planSchema.optional().describe("Modules that are active from the start. `sealstone genesis --application` sets it."),
+  plan: planSchema
+    .optional()
+    .describe(
+      "Modules that are active from the start. `sealstone genesis --application` sets it. The chain id does not cover a plan that only switches fast finality on.",
+    ),
 });
 
 /** Reads and checks a genesis file. Throws CommandFailure "usage" naming every mistake by its path. */

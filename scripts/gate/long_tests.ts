@@ -149,6 +149,7 @@ export const LONG_TESTS: readonly string[] = [
   "test/p2p/two_nodes.test.ts",
   "test/p2p/web_sockets.test.ts",
   "test/released/epoch_rules.test.ts",
+  "test/released/fast_genesis.test.ts",
   "test/released/members.test.ts",
   "test/released/network.test.ts",
   "test/released/routes.test.ts",

@@ -2,6 +2,7 @@
  *  application. DM8 is the exception. */
 
 import { bodyRootOf, sha256 } from "../../crypto/hashes.ts";
+import { finalityOf } from "../../crypto/planned_finality.ts";
 import { LEDGER_LIMITS } from "../../ledger/limits.ts";
 import { TRANSACTION_KINDS } from "../../types/application.ts";
 import { asciiBytes, concatBytes, fromHex, toHex } from "../../types/bytes.ts";
@@ -17,7 +18,7 @@ import { ReplayPredictor } from "./replay_predictor.ts";
 
 export function createPredictor(genesis: Genesis, modules: readonly ModelHooks[], run: AuditedRun): Predictor {
   const { chainId } = run.cluster;
-  if (genesis.application === "null") return nullPredictor(chainId);
+  if (genesis.application === "null") return nullPredictor(chainId, NULL_TAGS[finalityOf(genesis)]);
   if (
     run.scenario.bridge !== undefined ||
     [needsLegacy, hasMovingPrices, hasPrivileged, readsValidators].some((test) => test(run.scenario, modules))
@@ -92,11 +93,11 @@ function hashesByOperations(
   return hashOf;
 }
 
-const NULL_TAG = asciiBytes("sealstone null application/1");
+const NULL_TAGS = { standard: asciiBytes("sealstone null application/1"), fast: asciiBytes("sealstone null application, fast/1") };
 const NULL_RECEIPT: ModelReceipt = { code: 0, operationCodes: [0] };
 
-function nullPredictor(chainId: ChainId): Predictor {
-  let root = sha256(concatBytes([NULL_TAG, fromHex(chainId)]));
+function nullPredictor(chainId: ChainId, tag: Uint8Array): Predictor {
+  let root = sha256(concatBytes([tag, fromHex(chainId)]));
   let height = 0;
   return {
     model: undefined,
@@ -108,7 +109,7 @@ function nullPredictor(chainId: ChainId): Predictor {
       numbers.setBigUint64(0, BigInt(header.height), true);
       numbers.setBigUint64(8, BigInt(header.timeMs), true);
       const bodyRoot = fromHex(bodyRootOf(transactions.map(({ hash }) => hash)));
-      root = sha256(concatBytes([NULL_TAG, root, new Uint8Array(numbers.buffer), bodyRoot]));
+      root = sha256(concatBytes([tag, root, new Uint8Array(numbers.buffer), bodyRoot]));
       height = header.height;
       return { receipts: transactions.map(() => NULL_RECEIPT), groups: [], paid: 0n, error: undefined };
     },

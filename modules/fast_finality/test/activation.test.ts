@@ -46,6 +46,20 @@ t.test("FF15: the height is 0 by genesis, also beside another module, and on a s
   t.equal(heightOf(new ModuleWorld({ genesis: { balances: [], origin }, ledger: { readInheritance: () => snapshot } }).ledger), 0);
 });
 
+t.test("FF15: the chain id leaves out the plan with this entry alone, and no other; the state root covers it", async (t) => {
+  const { plan } = withFinality({}, "fast");
+  const [standard, fast] = [new ModuleWorld(), new ModuleWorld({ genesis: { plan } })];
+  t.equal(fast.chainId, standard.chainId);
+  t.not(fast.ledger.root, standard.ledger.root);
+  const changes = [{ id: 25 }, { version: 2 }, { declaration: PLANNED_NOTES.declaration }, { parameters: Uint8Array.of(1) }];
+  const others = [
+    ...[{ name: "fast" }, { sequence: 1 }, { height: 1 }, { modules: [] }, { modules: [ENTRY, PLANNED_NOTES] }],
+    ...changes.map((change) => ({ modules: [{ ...ENTRY, ...change }] })),
+  ];
+  const ids = [plan, ...others.map((other) => ({ ...plan, ...other }))].map((each) => chainIdOf({ ...testGenesis(), plan: each }));
+  t.equal(new Set(ids).size, 1 + others.length);
+});
+
 t.test("FF15, UP7: a node without the module stops before the height", async (t) => {
   const world = new ModuleWorld({ ledger: { modules: STATES.filter(({ api }) => api !== fastFinality) } });
   t.throws(() => world.upgrade(ENTRY), /at height 3 needs what this node lacks: module 24/);
@@ -66,6 +80,7 @@ t.test("FF15: the genesis of the null application may name this module, and no o
   };
   t.equal(heightOf(await open(undefined)), undefined);
   t.equal(heightOf(await open(genesisPlanOf(ENTRY))), 0);
+  t.not((await open(withFinality({}, "fast").plan)).root, (await open(undefined)).root, "the root covers what the chain id does not");
   for (const modules of [[PLANNED_NOTES, ENTRY], [{ ...ENTRY, version: 2 }], [{ ...ENTRY, parameters: Uint8Array.of(1) }]])
     await t.rejects(open(genesisPlanOf(...modules)), /modules run in the application "ledger"/);
 });

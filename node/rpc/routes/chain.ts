@@ -23,7 +23,7 @@ const LIST_SLICE = 16;
 /** FF14. */
 const NO_COMMIT_YET = {
   ...busy("the block is final by a fast certificate, and this node has no commit certificate above it yet"),
-  advice: "ask again in a moment, or add fast=1 if you can verify fast certificates",
+  advice: "ask again in a moment, or add fast=1 (to a command, --fast) if you can verify fast certificates",
 };
 
 export const chainRoutes = (core: NodeCore): ServedRoute[] => [
