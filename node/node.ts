@@ -309,7 +309,7 @@ function startDriver(base: Base, traffic: Traffic, driving: Driving): void {
       shutdown.end(
         new CommandFailure(
           "safety",
-          `diverged: ${message}; nothing is signed any more; compare "members" and "markets" in the configuration with the other nodes': if they differ, correct them and start again; if not, keep the data directory for comparison`,
+          `diverged: ${message}; nothing is signed any more; compare "members" and "markets" in the configuration, and "plan" in the genesis, with the other nodes': if they differ, correct them and start again; if not, keep the data directory for comparison`,
         ),
       ),
   });

@@ -111,7 +111,8 @@ async function written(saving: Promise<void>): Promise<void> {
 function failureText(failure: RecoveryFailure): string {
   const restore = 'restore a backup or begin with an empty data directory (see "Restoring a node" in the manual)';
   // X8, E38, E41: with different or missing markets or members, a healthy store looks damaged.
-  const compare = 'see whether "members" and "markets" in the configuration and in the genesis file are as on the other nodes; only then';
+  const compare =
+    'see whether "members" and "markets" in the configuration and in the genesis file, and "plan" there, are as on the other nodes; only then';
   switch (failure.reason) {
     case "snapshotRefused":
       return `the snapshot at height ${failure.height} does not reach its own state root; ${compare} ${restore}`;

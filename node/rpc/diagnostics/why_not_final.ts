@@ -53,7 +53,7 @@ export function whyNotFinalAt(state: {
 
 /** X8, E38: a differing configuration is the likely cause, and the only one that can be fixed without a restore. */
 const DIVERGED =
-  'this node\'s state differs from a certified one: it has stopped signing; compare "members" and "markets" in its configuration with the other nodes\': ' +
+  'this node\'s state differs from a certified one: it has stopped signing; compare "members" and "markets" in its configuration, and "plan" in its genesis, with the other nodes\': ' +
   "if they differ, correct them and start the node again; if not, restore the node from a healthy one";
 
 /** E25: messages for a catch-up that is blocked on a checkpoint. */
