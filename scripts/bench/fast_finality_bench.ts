@@ -1,4 +1,5 @@
-/** Fast finality against standard finality on real validators at low load, in alternating runs of this checkout. */
+/** Fast finality against standard finality on real validators at low load, in alternating runs of this checkout. Both chains certify
+ *  results, as a testnet does. Otherwise only the fast one would, like any chain with a module. */
 
 import type { ClusterBench } from "./cluster.ts";
 import { medianOf } from "./harness.ts";
@@ -23,7 +24,13 @@ function benchOf(name: string, size: { readonly validators: number; readonly dow
         const order = ["standard", "fast"] as const;
         for (const finality of pair % 2 === 0 ? order : order.toReversed())
           runs[finality].push(
-            await measureProcessorTime(VIEWS_PLAN, { ...size, finality, warmUpMs: WARM_UP_MS, measuredMs: 1_000 * seconds }),
+            await measureProcessorTime(VIEWS_PLAN, {
+              ...size,
+              finality,
+              receipts: true,
+              warmUpMs: WARM_UP_MS,
+              measuredMs: 1_000 * seconds,
+            }),
           );
       }
       return COMPARED.flatMap((compared) => {

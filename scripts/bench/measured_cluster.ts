@@ -22,6 +22,8 @@ export interface MeasuredClusterPlan extends SignaturesChoice, FinalityChoice {
   readonly validators: number;
   /** So many of them are stopped before the work begins. */
   readonly down?: number | undefined;
+  /** Whether the state root covers results (X59). */
+  readonly receipts?: boolean | undefined;
   readonly application: ApplicationName;
   readonly accounts: number;
 }
