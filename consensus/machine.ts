@@ -8,6 +8,7 @@ import { View } from "../types/ids.ts";
 import { FUTURE_VIEWS_MAX } from "../types/limits.ts";
 import type { Sender } from "../types/sender.ts";
 import type { Evidence, SignedHeader } from "../types/votes/evidence.ts";
+import { provesFinality } from "../types/votes/fast_finality.ts";
 import type { SigningStop } from "../types/votes/signing_stop.ts";
 import type { Ballot, Certificate } from "../types/votes/vote.ts";
 import type { BlockTree, ParentFacts } from "./block_tree.ts";
@@ -164,7 +165,7 @@ export function isViewOver(machine: Machine, view: View): boolean {
 }
 
 /** R6: leaves the current view by a certificate. The record of the new view names the certificate, so that the TCs we passed
- *  survive a restart. */
+ *  survive a restart. FF10: an FC is written only with our first signature in the view, which saves a sync. */
 export function enterView(
   machine: Machine,
   entry: { readonly view: View; readonly by: "QC" | "TC" | "CC" | "KC"; readonly certificate: Certificate },
@@ -180,10 +181,14 @@ export function enterView(
   machine.votes.forgetWhere((old) => isViewOver(machine, old));
   machine.seen.prune(View.of(Math.max(0, view - SEEN_VIEWS_MAX)));
   machine.pacemaker.enterView({ nowMs: machine.nowMs, isLost: by === "TC" || by === "KC", isProposalDue: by === "KC" });
-  persist(machine, view, { admittedBy: certificate });
+  if (!isFastCertificate(machine, certificate)) persist(machine, view, { admittedBy: certificate });
+  else if (machine.self !== undefined) machine.records.add(view, { admittedBy: certificate });
   emit(machine, { type: "enteredView", view, by, leader: leaderOfView(machine) });
   if (machine.tree.ofView(view).length > 0) machine.pacemaker.noteProposal(machine.nowMs);
 }
+
+const isFastCertificate = ({ options }: Machine, certificate: Certificate): boolean =>
+  certificate.ballot.kind === "fastVote" && provesFinality(certificate, options.validators);
 
 /** The block that a proposal of the current view should extend: the highest certified one whose chain of TCs is complete.
  *  FF8: a view with both a KC and a TC is skipped if it can be, so that its leader is paused. */

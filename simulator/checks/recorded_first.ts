@@ -1,15 +1,17 @@
 /** Record before signing (R9): when an honest validator signs, a synced write already holds exactly that ballot or proposal. No later
- *  record retracts anything, and every view entered by a certificate is recorded. An observer with a wiped store signs nothing. */
+ *  record retracts anything, and every view entered by a certificate is recorded: at once, or after an FC with the first signature (FF10).
+ *  An observer with a wiped store signs nothing. */
 
 import { type BlockHash, ZERO_HASH } from "../../types/ids.ts";
 import type { SafetyRecord } from "../../types/votes/safety_record.ts";
-import type { Ballot } from "../../types/votes/vote.ts";
+import type { Ballot, Certificate } from "../../types/votes/vote.ts";
 import { BALLOT_NAMES } from "../trace/ballot_kinds.ts";
 import type { FactOf, FactType } from "../trace/facts.ts";
 import { RecentMap } from "../trace/recent_map.ts";
 import type { CheckedCluster, Checker, Violation } from "./checker.ts";
 import { VIEWS_MAX } from "./checker.ts";
 import { createHeaderHasher } from "./final_chain.ts";
+import { createQuorum } from "./quorum.ts";
 import { accuserOf, brief } from "./violations.ts";
 import { wipedBy } from "./wiped.ts";
 
@@ -21,29 +23,28 @@ interface Disk {
   /** `highestView` when the validator started. A core that starts at an epoch boundary may advance before its first write completes. */
   startView: number;
   isSigning: boolean;
+  /** The view of the last FC that it forwarded or saved. */
+  fastView?: number;
+  /** Entered by an FC since the last start. */
+  unrecordedView?: number | undefined;
 }
 
-const FACTS: readonly FactType[] = ["saved", "signedVote", "signedProposal", "enteredView", "started", "stopped", "fault"];
+const FACTS: readonly FactType[] = ["saved", "certificate", "signedVote", "signedProposal", "enteredView", "started", "stopped", "fault"];
 
 const accuse = accuserOf("recordBeforeSignature", "safety");
 
-export function createRecordedFirstChecker({ honest, weights }: Pick<CheckedCluster, "honest" | "weights">): Checker {
+export function createRecordedFirstChecker({
+  honest,
+  weights,
+  membership,
+}: Pick<CheckedCluster, "honest" | "weights" | "membership">): Checker {
+  const { provesFinality } = createQuorum(weights, membership?.seats);
   const disks = weights.map((): Disk => ({ records: new RecentMap(VIEWS_MAX), highestView: 0, startView: 0, isSigning: true }));
   const hashOf = createHeaderHasher();
   const diskOf = (validator: number): Disk => disks[validator] as Disk;
 
-  function onSaved({ atUs, validator, durable }: FactOf<"saved">): Violation | undefined {
-    const disk = diskOf(validator);
-    const { records } = disk;
-    for (const record of durable.records) {
-      disk.highestView = Math.max(disk.highestView, record.view);
-      const earlier = records.get(record.view);
-      records.set(record.view, record);
-      const lost = earlier === undefined ? undefined : whatIsLost(earlier, record);
-      if (lost === undefined) continue;
-      return accuse(atUs, [validator], `Validator ${validator} saved a record of view ${record.view} that ${lost}.`);
-    }
-    return undefined;
+  function noteCertificate(validator: number, certificate: Certificate): void {
+    if (certificate.ballot.kind === "fastVote" && provesFinality(certificate)) diskOf(validator).fastView = certificate.ballot.view;
   }
 
   function onSigned(
@@ -57,21 +58,6 @@ export function createRecordedFirstChecker({ honest, weights }: Pick<CheckedClus
     return signed.isRecorded ? undefined : accuse(atUs, [validator], `${by} before its record of that was on disk.`);
   }
 
-  function onEntered({ atUs, validator, view, by }: FactOf<"enteredView">): Violation | undefined {
-    const { records, startView, isSigning } = diskOf(validator);
-    if (!isSigning) return undefined;
-    if (by === "start") {
-      if (view >= startView) return undefined;
-      return accuse(
-        atUs,
-        [validator],
-        `Validator ${validator} began in view ${view}, although its disk holds a record of view ${startView}.`,
-      );
-    }
-    if (records.get(view)?.admittedBy !== undefined) return undefined;
-    return accuse(atUs, [validator], `Validator ${validator} entered view ${view} by a ${by} before that was on disk.`);
-  }
-
   return {
     invariant: "recordBeforeSignature",
     interests: FACTS,
@@ -82,7 +68,11 @@ export function createRecordedFirstChecker({ honest, weights }: Pick<CheckedClus
       const { validator } = fact;
       switch (fact.type) {
         case "saved":
-          return onSaved(fact);
+          for (const { certificate } of fact.durable.finality) noteCertificate(validator, certificate);
+          return onSaved(diskOf(validator), fact);
+        case "certificate":
+          noteCertificate(validator, fact.certificate);
+          return undefined;
         case "signedVote": {
           const { ballot } = fact.vote;
           const isRecorded = holdsBallot(diskOf(validator).records.get(ballot.view), ballot);
@@ -94,16 +84,49 @@ export function createRecordedFirstChecker({ honest, weights }: Pick<CheckedClus
           return onSigned(fact.atUs, validator, { what: "proposal", view: header.view, isRecorded });
         }
         case "enteredView":
-          return onEntered(fact);
+          return onEntered(diskOf(validator), fact);
         case "started":
           diskOf(validator).isSigning = fact.isSigning;
           diskOf(validator).startView = diskOf(validator).highestView;
+          diskOf(validator).unrecordedView = undefined;
           return undefined;
         default:
           return undefined;
       }
     },
   };
+}
+
+function onSaved(disk: Disk, { atUs, validator, durable }: FactOf<"saved">): Violation | undefined {
+  const { records } = disk;
+  for (const record of durable.records) {
+    disk.highestView = Math.max(disk.highestView, record.view);
+    const earlier = records.get(record.view);
+    records.set(record.view, record);
+    const lacksEntry = record.view === disk.unrecordedView && record.admittedBy === undefined;
+    const lost = lacksEntry ? "lacks the FC that admitted it" : earlier && whatIsLost(earlier, record);
+    if (lost === undefined) continue;
+    return accuse(atUs, [validator], `Validator ${validator} saved a record of view ${record.view} that ${lost}.`);
+  }
+  return undefined;
+}
+
+function onEntered(disk: Disk, { atUs, validator, view, by }: FactOf<"enteredView">): Violation | undefined {
+  const { records, startView, isSigning } = disk;
+  if (!isSigning) return undefined;
+  if (by === "start") {
+    if (view >= startView) return undefined;
+    return accuse(
+      atUs,
+      [validator],
+      `Validator ${validator} began in view ${view}, although its disk holds a record of view ${startView}.`,
+    );
+  }
+  if (records.get(view)?.admittedBy !== undefined) return undefined;
+  if (disk.fastView !== view - 1)
+    return accuse(atUs, [validator], `Validator ${validator} entered view ${view} by a ${by} before that was on disk.`);
+  disk.unrecordedView = view;
+  return undefined;
 }
 
 function forget(disk: Disk): void {

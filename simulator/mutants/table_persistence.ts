@@ -51,8 +51,8 @@ export const PERSISTENCE_MUTANTS: readonly Mutant[] = [
     rule: "R9",
     class: "persistence",
     file: "consensus/machine.ts",
-    find: "  persist(machine, view, { admittedBy: certificate });\n",
-    replace: "",
+    find: "persist(machine, view, { admittedBy: certificate });",
+    replace: "void 0;",
     what: "Entering a view leaves no record.",
   },
   {

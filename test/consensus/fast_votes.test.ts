@@ -111,6 +111,18 @@ t.test("FF3: the FC of the final head, justifies a proposal after a restart and 
   }
 });
 
+t.test("FF10: an entry by an FC, is written with the next vote; one by a smaller QC, at once", async (t) => {
+  const driver = fastDriver();
+  driver.offer(A);
+  t.same(of(driver.certify(FAST_A, [1, 2, 3]), "persistRecord"), []);
+  t.equal(driver.core.view, 2);
+  driver.offer(blockOver(A, 2), { parentCertificate: driver.fixture.certificate(FAST_A, [1, 2, 3]) });
+  t.match(driver.records.get(2), { isVoteFast: true, admittedBy: { ballot: FAST_A } });
+  const seven = fastDriver({ weights: SEVEN });
+  seven.certify(FAST_A, [1, 2, 3, 4, 5]);
+  t.same(seven.records.get(2)?.admittedBy?.ballot, FAST_A);
+});
+
 t.test("FF4, FF10: a restart after a fast vote, repeats it, and gives up with a keep", async (t) => {
   const before = fastDriver();
   before.offer(A);

@@ -114,6 +114,10 @@ table("FF10: the record comes first", () => createRecordedFirstChecker(cluster),
   [[records({ ...VOTED, isVoteFast: true }), ...own(keep(A))], /keep in view 2 before its record/],
   [[records({ ...VOTED, isVoteFast: true, hasTimedOut: true }), ...own(TIMEOUT)], /timeout in view 2 before its record/],
   [[records({ ...VOTED, isVoteFast: true }), records(VOTED)], /changes the kind/],
+  [[certifies(fast(PARENT)), entered(0, 2), records({ ...VOTED, admittedBy: fixture.certificate(fast(PARENT), [0, 1, 2]) })]],
+  [[certifies(fast(PARENT)), entered(0, 2), records(VOTED)], /lacks the FC/],
+  [[certifies(vote(PARENT)), entered(0, 2)], /before that was on disk/],
+  [[certifies(fast(PARENT)), entered(0, 3)], /before that was on disk/],
 ]);
 
 const by = (ballot: Ballot, ...validators: readonly number[]): readonly SignedVote[] =>
