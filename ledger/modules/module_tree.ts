@@ -3,6 +3,7 @@
 
 import { sha256 } from "../../crypto/hashes.ts";
 import { isFastFinality } from "../../crypto/planned_finality.ts";
+import { bytesEqual, concatBytes } from "../../types/bytes.ts";
 import { Height } from "../../types/ids.ts";
 import type { ModuleApi } from "../../types/modules/declaration.ts";
 import { Archive, type ArchiveOptions } from "../tables/archive.ts";
@@ -35,6 +36,8 @@ export class ModuleTree implements Undoable {
   readonly #undo: UndoLog;
   #record: UpgradeRecord | undefined;
   #recordHash: Uint8Array | undefined;
+  /** The last tree, with all that it was made from. Most blocks change no module, and freezing a state asks for the tree again. */
+  #hashed: { readonly leaves: Uint8Array; readonly tree: SparseTree } | undefined;
   /** The records that open undo scopes may bring back, oldest first. */
   readonly #earlier: (UpgradeRecord | undefined)[] = [];
 
@@ -103,7 +106,10 @@ export class ModuleTree implements Undoable {
     if (this.#record === undefined) return undefined;
     this.#recordHash ??= sha256(upgradeRecordCodec.encode(this.#record));
     const modules = this.modules.map((module) => ({ id: module.api.id, roots: rootsOf(module) }));
-    return modulesTreeOf(this.#recordHash, modules, this.#options.hashPair);
+    const leaves = concatBytes([this.#recordHash, ...modules.flatMap(({ id, roots }) => [Uint8Array.of(id, roots.length), ...roots])]);
+    if (this.#hashed === undefined || !bytesEqual(this.#hashed.leaves, leaves))
+      this.#hashed = { leaves, tree: modulesTreeOf(this.#recordHash, modules, this.#options.hashPair) };
+    return this.#hashed.tree;
   }
 
   tableSizes(): readonly TableSize[] {
