@@ -9,10 +9,12 @@ type Mutable<T> = { -readonly [Key in keyof T]: T[Key] extends readonly (infer I
 export interface Outbox {
   readonly durable: Mutable<Durable>;
   readonly effects: ReplicaEffect[];
+  /** So many of the first effects name connection ids already. The rest name validators by their index in the current epoch. */
+  mappedCount: number;
 }
 
 export function createOutbox(): Outbox {
-  return { durable: { records: [], blocks: [], finality: [], operations: [], evidence: [], shares: [] }, effects: [] };
+  return { durable: { records: [], blocks: [], finality: [], operations: [], evidence: [], shares: [] }, effects: [], mappedCount: 0 };
 }
 
 export function toStep({ durable, effects }: Outbox): Step {

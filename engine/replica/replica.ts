@@ -20,7 +20,7 @@ import { isBelowCheckpoint, isRequested, recountWork, sendRequest } from "./cont
 import { createContext, type ReplicaOptions } from "./create_context.ts";
 import { checkingContextOf } from "./epochs/attested.ts";
 import { acceptBoundary, askForBoundary, beginNextEpoch, isOfOtherEpoch, notifyEpoch } from "./epochs/epoch_flow.ts";
-import { effectToLink, inputFromLink } from "./epochs/index_mapping.ts";
+import { inputFromLink, mapEffectsToLinks } from "./epochs/index_mapping.ts";
 import { advanceReadinessProofs } from "./epochs/readiness_flow.ts";
 import { noteEvidence } from "./epochs/report_flow.ts";
 import type { Replica, ReplicaInput, Step } from "./interface.ts";
@@ -182,9 +182,8 @@ function takeIn(context: Context, input: ReplicaInput): void {
 }
 
 function goOut(context: Context): Step {
-  const step = toStep(context.outbox);
-  if (context.epochs === undefined) return step;
-  return { ...step, effects: step.effects.flatMap((effect) => effectToLink(context, effect) ?? []) };
+  if (context.epochs !== undefined) mapEffectsToLinks(context);
+  return toStep(context.outbox);
 }
 
 function accept(context: Context, input: ReplicaInput): void {

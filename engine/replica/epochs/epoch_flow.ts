@@ -16,6 +16,7 @@ import { setSealingEpoch } from "../sealing/sealing.ts";
 import { forgetAttested } from "./attested.ts";
 import type { Epochs } from "./epochs.ts";
 import { membershipOf } from "./epochs.ts";
+import { mapEffectsToLinks } from "./index_mapping.ts";
 
 /** E8: starts the next epoch, and drops what was in flight for the old core. */
 export function beginNextEpoch(context: Context, epochs: Epochs, proof: BoundaryProof): void {
@@ -23,6 +24,7 @@ export function beginNextEpoch(context: Context, epochs: Epochs, proof: Boundary
   epochs.ended = undefined;
   forgetAttested(context);
   const hadStopped = context.consensus.status.hasStoppedSigning;
+  mapEffectsToLinks(context);
   moveTo(context, epochs.contextOf(membershipOf(epochs, context.epochContext.domain.chainId), context.epochContext));
   if (hadStopped && !context.consensus.status.hasStoppedSigning) {
     outbox.durable.stop = { type: "resumed" };

@@ -36,8 +36,18 @@ export function inputFromLink(context: Context, input: ReplicaInput): ReplicaInp
   return "from" in input ? ({ ...input, from: senderOfLink(context, input.from) } as ReplicaInput) : input;
 }
 
+/** Call at the end of a step, and before the epoch changes within one: the next set may give an index to another validator. */
+export function mapEffectsToLinks(context: Context): void {
+  const { outbox } = context;
+  for (const effect of outbox.effects.splice(outbox.mappedCount)) {
+    const mapped = effectToLink(context, effect);
+    if (mapped !== undefined) outbox.effects.push(mapped);
+  }
+  outbox.mappedCount = outbox.effects.length;
+}
+
 /** Undefined if that validator has no link. */
-export function effectToLink(context: Context, effect: ReplicaEffect): ReplicaEffect | undefined {
+function effectToLink(context: Context, effect: ReplicaEffect): ReplicaEffect | undefined {
   switch (effect.type) {
     case "sendDirect":
     case "tellSignatures": {

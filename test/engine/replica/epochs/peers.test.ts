@@ -2,9 +2,11 @@
 
 import t from "tap";
 import { replaceFirst } from "../../../../simulator/epochs/staging.ts";
+import { expandEpochSeed } from "../../../../simulator/scenario/expand.ts";
+import { seedWithFastFinality } from "../../../../simulator/scenario/finality.ts";
 import { Height } from "../../../../types/ids.ts";
 import type { PeerKey } from "../../../../types/sender.ts";
-import { playEpochScenario } from "../../../support/simulator.ts";
+import { playEpochScenario, runScenario } from "../../../support/simulator.ts";
 import { clusterAfter, createFollower, peerAt } from "./follower.ts";
 
 const ONE_REPLACED = { about: "", seats: 4, nodes: 5, epochs: 1, withinMs: 6_000 } as const;
@@ -38,4 +40,17 @@ t.test("E11: a peer that began with a snapshot proves blocks of an earlier epoch
   follower.listen(5);
   t.same(follower.blamed, []);
   t.match(follower.replica.status, { epoch: 1, executedHeight: cluster.nodes[5]?.disk.store.finalHeight });
+});
+
+t.test("E8: a penalty in the step that ends an epoch hits the offender, and not whoever gets its index", async (t) => {
+  // In this seed the equivocating commit vote of validator 3 completes the closing block's CC, and validator 4 takes its index.
+  const facts = [];
+  const { violation } = runScenario(seedWithFastFinality(expandEpochSeed(128)), { observers: [(fact) => facts.push(fact)] });
+  t.equal(violation, undefined);
+  const endsEpoch = ({ atUs, validator }) =>
+    facts.some((fact) => fact.type === "epochBegan" && fact.atUs === atUs && fact.validator === validator);
+  t.ok(
+    facts.some((fact) => fact.type === "penalized" && endsEpoch(fact)),
+    "the seed still has that step",
+  );
 });
