@@ -165,7 +165,7 @@ export function isViewOver(machine: Machine, view: View): boolean {
 }
 
 /** R6: leaves the current view by a certificate. The record of the new view names the certificate, so that the TCs we passed
- *  survive a restart. FF10: an FC is written only with our first signature in the view, which saves a sync. */
+ *  survive a restart. FF10: outside catch-up, an FC is written only with our first signature in the view, which saves a sync. */
 export function enterView(
   machine: Machine,
   entry: { readonly view: View; readonly by: "QC" | "TC" | "CC" | "KC"; readonly certificate: Certificate },
@@ -181,7 +181,7 @@ export function enterView(
   machine.votes.forgetWhere((old) => isViewOver(machine, old));
   machine.seen.prune(View.of(Math.max(0, view - SEEN_VIEWS_MAX)));
   machine.pacemaker.enterView({ nowMs: machine.nowMs, isLost: by === "TC" || by === "KC", isProposalDue: by === "KC" });
-  if (!isFastCertificate(machine, certificate)) persist(machine, view, { admittedBy: certificate });
+  if (by !== "QC" || !isFastCertificate(machine, certificate)) persist(machine, view, { admittedBy: certificate });
   else if (machine.self !== undefined) machine.records.add(view, { admittedBy: certificate });
   emit(machine, { type: "enteredView", view, by, leader: leaderOfView(machine) });
   if (machine.tree.ofView(view).length > 0) machine.pacemaker.noteProposal(machine.nowMs);

@@ -23,7 +23,7 @@ interface Disk {
   /** `highestView` when the validator started. A core that starts at an epoch boundary may advance before its first write completes. */
   startView: number;
   isSigning: boolean;
-  /** The view of the last FC that it forwarded or saved. */
+  /** The view of the last FC that it forwarded. */
   fastView?: number;
   /** Entered by an FC since the last start. */
   unrecordedView?: number | undefined;
@@ -68,7 +68,6 @@ export function createRecordedFirstChecker({
       const { validator } = fact;
       switch (fact.type) {
         case "saved":
-          for (const { certificate } of fact.durable.finality) noteCertificate(validator, certificate);
           return onSaved(diskOf(validator), fact);
         case "certificate":
           noteCertificate(validator, fact.certificate);
