@@ -3,9 +3,11 @@
  *  a timeout in the current view, never after a commit vote; R9 nothing at or below the last final view. FF2 one vote of either
  *  kind; FF4 no timeout after a fast vote, and a keep excludes what a timeout does. */
 
+import type { FinalityEntry } from "../../engine/replica/interface.ts";
 import type { Ballot } from "../../types/votes/vote.ts";
 import { BALLOT_NAMES, isVote } from "../trace/ballot_kinds.ts";
 import type { FactOf, FactType } from "../trace/facts.ts";
+import { outlastsPowerCut } from "../trace/lasting.ts";
 import { RecentMap } from "../trace/recent_map.ts";
 import type { CheckedCluster, Checker, Violation } from "./checker.ts";
 import { VIEWS_MAX } from "./checker.ts";
@@ -39,6 +41,9 @@ interface Signer {
   provenHeight: number;
   /** View of the last final block on disk. */
   savedView: number;
+  /** V4: the same for what is synced, and the final blocks above it, which a power cut may lose. Their records are then still there. */
+  lastingView: number;
+  unsynced: readonly Pick<FinalityEntry, "height" | "view">[];
 }
 
 const FACTS: readonly FactType[] = ["signedVote", "signedProposal", "enteredView", "finalized", "saved", "started"];
@@ -56,6 +61,8 @@ export function createSignedOnceChecker(cluster: Pick<CheckedCluster, "honest" |
       nextFinalView: 0,
       provenHeight: 0,
       savedView: 0,
+      lastingView: rootViewOf(cluster),
+      unsynced: [],
     }),
   );
   const hashOf = createHeaderHasher();
@@ -99,19 +106,6 @@ export function createSignedOnceChecker(cluster: Pick<CheckedCluster, "honest" |
     return isResend ? undefined : refuse("once more, as if it had not signed that before");
   }
 
-  function onStarted(validator: number): void {
-    const signer = signers[validator] as Signer;
-    signer.life++;
-    signer.view = signer.provenHeight = 0;
-    signer.finalView = Math.max(signer.finalView, signer.savedView);
-  }
-
-  function onSaved({ validator, durable }: FactOf<"saved">): void {
-    const signer = signers[validator] as Signer;
-    signer.finalView = Math.max(signer.finalView, signer.nextFinalView);
-    signer.savedView = durable.finality.at(-1)?.view ?? signer.savedView;
-  }
-
   function onFinalized({ validator, blocks }: FactOf<"finalized">): void {
     const signer = signers[validator] as Signer;
     for (const { header, certificate } of blocks) {
@@ -133,10 +127,10 @@ export function createSignedOnceChecker(cluster: Pick<CheckedCluster, "honest" |
           (signers[fact.validator] as Signer).view = fact.view;
           return undefined;
         case "started":
-          onStarted(fact.validator);
+          onStarted(signers[fact.validator] as Signer, fact);
           return undefined;
         case "saved":
-          onSaved(fact);
+          onSaved(signers[fact.validator] as Signer, fact);
           return undefined;
         case "finalized":
           onFinalized(fact);
@@ -146,6 +140,29 @@ export function createSignedOnceChecker(cluster: Pick<CheckedCluster, "honest" |
       }
     },
   };
+}
+
+function onStarted(signer: Signer, { finalHeight }: FactOf<"started">): void {
+  signer.life++;
+  signer.view = signer.provenHeight = 0;
+  signer.finalView = Math.max(signer.finalView, signer.savedView);
+  if (signer.unsynced.some(({ height }) => height > finalHeight)) {
+    const survivor = signer.unsynced.findLast(({ height }) => height <= finalHeight);
+    signer.finalView = signer.nextFinalView = signer.savedView = survivor?.view ?? signer.lastingView;
+  }
+  noteSynced(signer);
+}
+
+function onSaved(signer: Signer, { durable }: FactOf<"saved">): void {
+  signer.finalView = Math.max(signer.finalView, signer.nextFinalView);
+  signer.savedView = durable.finality.at(-1)?.view ?? signer.savedView;
+  if (outlastsPowerCut(durable)) noteSynced(signer);
+  else signer.unsynced = [...signer.unsynced, ...durable.finality];
+}
+
+function noteSynced(signer: Signer): void {
+  signer.lastingView = Math.max(signer.lastingView, signer.savedView);
+  signer.unsynced = [];
 }
 
 /** Returns whether the validator must know that it has signed this ballot before. Keeps are not recorded, so a restart forgets them. */

@@ -24,8 +24,12 @@ export function sealedOf({ envelope, truth }: Submitted): ModelSealed | undefine
 const TRANSACTION_CODE_NAMES: ReadonlySet<string> = new Set(Object.keys(TRANSACTION_CODES));
 
 /** True if the refusal names a result code other than the model's. A temporary refusal because the sender's other pooled transactions
- *  reserve its money is not wrong. */
-export function isWrongRefusal({ code, canRetry }: Refusal, verdict: string): boolean {
+ *  reserve its money is not wrong. Nor is "expired" for a transaction that is: the pool checks that before the ledger's rules (M3). */
+export function isWrongRefusal(
+  { code, canRetry }: Refusal,
+  { verdict, isExpired }: { readonly verdict: string; readonly isExpired: boolean },
+): boolean {
+  if (code === "expired" && isExpired) return false;
   const isPromised = code === "insufficientForFee" && canRetry;
   return TRANSACTION_CODE_NAMES.has(code) && code !== verdict && !isPromised;
 }

@@ -361,7 +361,8 @@ class Audit {
     const verdict = this.#describeCode(this.#predictor.validate(checked, entry.bytes, { wasAccepted: refusal === undefined }));
     // An acceptance shows that the validator found the transaction valid only if it cannot have had it already.
     const isFirst = entry.submissions === 1 && entry.answers === 1 && entry.firstValidator === validator;
-    if (refusal === undefined ? !isFirst || verdict === "ok" : !isWrongRefusal(refusal, verdict)) return;
+    const isExpired = entry.expiryHeight !== undefined && entry.expiryHeight <= this.#predictor.height;
+    if (refusal === undefined ? !isFirst || verdict === "ok" : !isWrongRefusal(refusal, { verdict, isExpired })) return;
     const detail = `Validator ${validator} answered ${refusal?.code ?? "accepted"} to transaction ${hash}; after height ${this.#predictor.height} the verdict is ${verdict}.`;
     this.#report("outcomes", { kind: refusal === undefined ? "safety" : "liveness", atUs, validators: [validator], detail });
   }

@@ -75,9 +75,17 @@ t.test("signedOnce: each contradiction over all lives, fires", async (t) => {
     [/signed a timeout in view 1 once more/, [timesOut(1, 1), again(timesOut(1, 1)), timesOut(1, 1)]],
     [/signed a commit vote for .* once more/, [commits(1, LEFT), ...restart, commits(1, LEFT)]],
     [/although its last final block is of view 1/, [...finalizes(1, LEFT), saved(1, {}), commits(1, LEFT)]],
-    [/although its last final block is of view 1/, [...finalizes(1, LEFT), ...restart, timesOut(1, 1)]],
+    [
+      /although its last final block is of view 1/,
+      [...finalizes(1, LEFT), started(1, { finalHeight: 1 }), entered(1, 1, "start"), timesOut(1, 1)],
+    ],
+    [
+      /although its last final block is of view 1/,
+      [...finalizes(1, LEFT), saved(1, { records: [recordOf(2, {})] }), ...restart, timesOut(1, 1)],
+    ],
   ];
   for (const [expected, facts] of cases) t.match(signedOnce(facts), expected);
+  t.equal(signedOnce([...finalizes(1, LEFT), ...restart, timesOut(1, 1)]), undefined, "V4: a power cut has lost unsynced finality");
 });
 
 t.test(
