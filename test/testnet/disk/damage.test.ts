@@ -11,13 +11,13 @@ import { IDENTITY, scriptedSaves } from "../../storage/fixtures.ts";
 const HEIGHTS = 6;
 
 /** The store as a killed validator leaves it. */
-async function storeAfterRun(t: Test): Promise<string> {
+async function storeAfterRun(t: Test, saves = scriptedSaves(HEIGHTS)): Promise<string> {
   const directory = await mkdtemp(join(tmpdir(), "ss-damage-"));
   t.teardown(() => rm(directory, { recursive: true, force: true }));
   const running = join(directory, "running");
   const killed = join(directory, "killed");
   const store = await openFileStore({ directory: running, identity: IDENTITY });
-  for (const durable of scriptedSaves(HEIGHTS)) await store.save(durable);
+  for (const durable of saves) await store.save(durable);
   await cp(running, killed, { recursive: true });
   await store.close();
   return killed;
@@ -51,6 +51,21 @@ t.test("damageStore: an old copy with its own counter opens, and has forgotten t
   const store = await openFileStore({ directory, identity: IDENTITY });
   t.ok(store.finalHeight < HEIGHTS, `final height ${store.finalHeight}`);
   await store.close();
+});
+
+t.test("V4: damageStore: a store that ends in unsynced finality, is damaged where it was acknowledged", async (t) => {
+  const saves = scriptedSaves(HEIGHTS).map((durable) => ({ ...durable, operations: [] }));
+  const open = async (damage: StoreDamage) => {
+    const directory = await storeAfterRun(t, saves);
+    damageStore(directory, damage);
+    return openFileStore({ directory, identity: IDENTITY });
+  };
+  await t.rejects(open({ type: "bitFlip" }), { code: /corrupt/ });
+  await t.rejects(open({ type: "truncate" }), { code: /corrupt/ });
+  await t.rejects(open({ type: "rollback", saves: 1, hidesCounter: false }), { code: /rolledBack/ });
+  const emptied = await open({ type: "rollback", saves: 1_000_000, hidesCounter: true });
+  t.equal(emptied.finalHeight, 0);
+  await emptied.close();
 });
 
 t.test("damageStore: nothing to damage, says so", async (t) => {
