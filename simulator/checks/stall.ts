@@ -9,7 +9,10 @@ const accuse = accuserOf("noProgressWhenCut", "safety");
 
 export function createStallChecker({ honest }: Pick<CheckedCluster, "honest">, scenario: Scenario): Checker {
   const graceUs = stallGraceMs(scenario) * 1_000;
-  const expected = scenario.faults.filter(({ action }) => isLasting(action)).length;
+  // Where no fault takes a validator or a link away, lost messages cause the stall.
+  const hasLasting = scenario.faults.some(({ action }) => isLasting(action));
+  const isCause = (action: FaultAction): boolean => !hasLasting || isLasting(action);
+  const expected = scenario.faults.filter(({ action }) => isCause(action)).length;
   let begun = 0;
   let begunAtUs = 0;
   let isOver = false;
@@ -21,7 +24,7 @@ export function createStallChecker({ honest }: Pick<CheckedCluster, "honest">, s
     observe(fact) {
       switch (fact.type) {
         case "fault":
-          if (!isLasting(fact.fault.action)) return undefined;
+          if (!isCause(fact.fault.action)) return undefined;
           // Only all faults together remove the quorum, so one that ends before the heal phase may restore it.
           if (fact.edge === "end") isOver = true;
           else begun++;

@@ -18,6 +18,7 @@ import type { FaultAction, Scenario } from "../../../simulator/scenario/manifest
 import { Height, ValidatorIndex } from "../../../types/ids.ts";
 import { isQuorum as productQuorum, Signers, weightOfSigners } from "../../../types/votes/validator_set.ts";
 import { ballotOf } from "../../support/consensus_fixture.ts";
+import { readCorpusScenario } from "../../support/simulator.ts";
 import {
   entered,
   fault,
@@ -174,6 +175,11 @@ t.test(
     );
     t.equal(stall([...begin.slice(1), final(FIRST, 10_001 + graceUs)]), undefined);
     t.equal(stall([...begin, { ...phase("heal"), atUs: 20_000 } as Untimed, final(FIRST, 10_001 + graceUs)]), undefined);
+    const lossy = readCorpusScenario("must_stall_commit_votes_lost").scenario;
+    const lossBegins = { ...fault(0, lossy.faults[0].action), atUs: 60_000_000 };
+    const lost = (facts: readonly Untimed[]) => firstViolation(createStallChecker(cluster, lossy), facts)?.detail;
+    t.equal(lost([final(FIRST, 59_000_000), lossBegins]), undefined, "on real processes a block is final before the faults");
+    t.match(lost([lossBegins, final(FIRST, 119_000_000)]), /made height 1 final/);
   },
 );
 
