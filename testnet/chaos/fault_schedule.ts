@@ -1,4 +1,5 @@
-/** Starts each fault of a plan at its time, or when a validator reaches its trigger, and ends it, at the heal at the latest. */
+/** Starts each fault of a plan at its time, or when a validator reaches its trigger, and ends it, at the heal at the latest unless
+ *  it is prolonged. */
 
 import type { LiveCommand } from "../control/commands.ts";
 import type { PlannedFault } from "./plan.ts";
@@ -19,6 +20,8 @@ export interface ScheduleParts {
   /** begin: before the fault is applied. ending: before it is undone. over: after that. missed: it never began, because its trigger did
    *  not occur or another fault held its validator's process. */
   readonly onEdge: (fault: PlannedFault, edge: "begin" | "ending" | "over" | "missed") => void;
+  /** Called as a fault begins. The fault ends only once the returned wait has resolved, even after the heal time. */
+  readonly prolong?: ((fault: PlannedFault) => (() => Promise<void>) | undefined) | undefined;
   /** A command was refused, or failed. */
   readonly onFailure: (error: unknown) => void;
   readonly signal: AbortSignal;
@@ -55,7 +58,9 @@ export function createFaultSchedule(parts: ScheduleParts): FaultSchedule {
     const endMs = Math.min(latestMs, performance.now() + fault.lastsMs);
     onEdge(fault, "begin");
     await performAll(fault.begin);
+    const prolonged = parts.prolong?.(fault);
     await sleepUntil(endMs, signal, healNow);
+    await prolonged?.();
     onEdge(fault, "ending");
     await performAll(fault.end);
     if (process !== undefined) taken.delete(process);

@@ -34,6 +34,7 @@ import type { Stage } from "./process_scenarios/scenario.ts";
 import { describeScenario, stageOf } from "./process_scenarios/stage.ts";
 import { createRecovery, type Recovery } from "./recovery.ts";
 import { wordsOfAction } from "./report/faults.ts";
+import { prolongForStateSync } from "./state_sync_outage.ts";
 import { sleepUntil, untilAborted } from "./waiting.ts";
 import { createGoOnCheck } from "./whole_quorum.ts";
 
@@ -174,6 +175,7 @@ function createChaosRun(testnet: LiveTestnet, context: ChaosRunContext): ChaosRu
   const schedule = createFaultSchedule({
     ...{ faults: plan.faults, healMs: plan.healMs, signal, healNow, onEdge },
     perform: (command) => testnet.perform(command),
+    prolong: prolongForStateSync(plan, { finalHeight: () => finalHeightOf(testnet), signal, healNow }),
     onFailure: (error) => void failures.push(messageOf(error)),
   });
 
@@ -230,6 +232,9 @@ export function noRecovery(settleMsMax: number, why: string | null): Finding {
   const detail = `No block became final within ${formatDuration(settleMsMax)} (phases.settleMsMax) after the faults ended.`;
   return { invariant: "progress", kind: "liveness", validators: [], detail: why === null ? detail : `${detail} Reason: ${why}` };
 }
+
+const finalHeightOf = async (testnet: LiveTestnet): Promise<number> =>
+  ((await testnet.perform({ type: "status" })) as LiveStatus).finalHeight;
 
 const crashOf = (detail: string): Finding => ({ invariant: "noCrash", kind: "crash", validators: [], detail });
 
