@@ -3,6 +3,7 @@
 import { formatUnits } from "../../../types/assets/units.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import type { Moved } from "../../../types/statements/statements.ts";
+import { FEE_ACCOUNT } from "../../../types/transactions/transaction.ts";
 import { type Entry, type KnownBook, sumOf } from "./book.ts";
 import { type BookAsset, counted } from "./reading.ts";
 
@@ -27,12 +28,16 @@ export interface ChainBookOptions {
 export const repairsIn = (float: Movements | undefined): readonly Moved[] =>
   (float?.entries ?? []).flatMap(({ event }) => (event.kind === "transfer" && !event.isCredit && event.reference !== 0 ? [event] : []));
 
+/** BR21: also what the chain charges beside a transaction's fee, such as rent. */
+const isFee = ({ kind, isCredit, counterparty }: Moved): boolean =>
+  kind === "fee" || (kind === "other" && !isCredit && counterparty === FEE_ACCOUNT);
+
 export function chainBookOf(own: Movements, { asset, float, comparesFees }: ChainBookOptions): KnownBook {
   const [entries, fees]: [Entry[], Entry[]] = [[], []];
   for (const { event } of own.entries) {
     const isRepair = event.isCredit && event.reference !== 0 && event.counterparty === float?.account;
     const entry = isRepair ? { ...entryOf(event), counterparty: undefined, text: "a repair from the float" } : entryOf(event);
-    (event.kind === "fee" && !comparesFees ? fees : entries).push(entry);
+    (isFee(event) && !comparesFees ? fees : entries).push(entry);
   }
   const paid = repairsIn(float?.movements)
     .filter(({ counterparty, timeMs }) => counterparty !== own.account && timeMs >= own.fromMs)
