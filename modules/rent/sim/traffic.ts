@@ -6,7 +6,7 @@ import { PAGE_LEAVES } from "../../../ledger/tables/archive.ts";
 import type { WorkloadKeys } from "../../../simulator/modules/declared.ts";
 import type { Scenario } from "../../../simulator/scenario/manifest.ts";
 import { createStream } from "../../../simulator/trace/streams.ts";
-import { type Actor, actorOf, FEE_ASSET, FUNDS, SECOND_ASSET } from "../../../simulator/workload/genesis.ts";
+import { type Actor, actorOf, FEE_ASSET, FUNDS, feeOf, SECOND_ASSET } from "../../../simulator/workload/genesis.ts";
 import type { ModuleTraffic, TrafficContext } from "../../../simulator/workload/module_traffic.ts";
 import type { Outcome } from "../../../simulator/workload/simulated_client.ts";
 import { compose } from "../../../simulator/workload/traffic.ts";
@@ -14,6 +14,7 @@ import { concatBytes, toHex } from "../../../types/bytes.ts";
 import { type AccountId, Height } from "../../../types/ids.ts";
 import { LEAF, type ProvenLeaf, SEGMENT_DEPTH, SEGMENT_LEAVES_MAX } from "../../../types/rent/leaf.ts";
 import type { Operation } from "../../../types/transactions/transaction.ts";
+import { namesModule } from "../../oracles/sim/reporters.ts";
 import { evict, revive } from "./slots.ts";
 import { createTurnover } from "./turnover.ts";
 
@@ -57,12 +58,14 @@ export function startSleepers(context: TrafficContext): ModuleTraffic {
   ];
   const cold = new Set<ProvenLeaf>();
   const turnover = createTurnover(context);
+  /** An eviction has hundreds of slots, and raises a congestion fee steeply. */
+  const offerFactor = namesModule(scenario, "fees") ? 2_000 : 1;
   let evicted = 0;
 
   function send(actor: Actor, slots: readonly Operation[], atUs: number, onDone: (codes: readonly number[], atUs: number) => void): void {
     const report = (outcome: Outcome): void => onDone(outcome.type === "final" ? outcome.operationCodes : [], outcome.atUs);
     simulatedClient.later(atUs, () => {
-      const composed = compose(traffic, actor, slots, { expiryHeight: LATE });
+      const composed = compose(traffic, actor, slots, { expiryHeight: LATE, feeMax: BigInt(offerFactor * feeOf(slots.length)) });
       simulatedClient.send({ client: FIRST_CLIENT + people.indexOf(actor), ...composed, onDone: report }, atUs);
     });
   }
