@@ -38,7 +38,7 @@ export function pledgeOrRelease({ here, there }: Pair, stream: Stream): void {
     const draft = { ...tokens, kind: "pledge", asset: OWN_ASSET, payments: [], gas: 0 } as const;
     return here.send(pledger, { slots, intent: { type: "send", draft } });
   }
-  const held = pledgedIn(here, market).filter((subaccount) => subaccount % 2 === 1);
+  const held = [...pledgedIn(here, market).keys()].filter((subaccount) => subaccount % 2 === 1);
   if (held.length === 0 || stream.chance(0.5)) return;
   const release = slotsOf(lending, "release", { subaccount: stream.pick(held), market, lots: LOTS });
   here.send(pledger, sendHome(release, tokens));
@@ -50,13 +50,16 @@ function sendHome(withdrawal: readonly Operation[], tokens: Omit<Parameters<type
   return { slots: linked([...withdrawal, ...slots]), intent: { ...intent, isFromMarkets: true } };
 }
 
-/** The pledger's subaccounts that have vouchers as collateral. */
-function pledgedIn(side: Side, market: number): readonly number[] {
+/** The lots of vouchers in each subaccount of the pledger that has some as collateral. */
+function pledgedIn(side: Side, market: number): ReadonlyMap<number, number> {
   const holdings = activeIn(side.view.ledger, lending.name)?.tables.holdings;
-  return Array.from({ length: SUBACCOUNTS }, (_, subaccount) => subaccount).filter((subaccount) => {
+  const pledged = new Map<number, number>();
+  for (let subaccount = 0; subaccount < SUBACCOUNTS; subaccount++) {
     const slot = marketsOf(side).subaccount({ owner: side.cast.pledger.account, number: subaccount })?.slot;
-    return slot !== undefined && holdings?.has({ slot, market }) === true;
-  });
+    const holding = slot === undefined ? undefined : holdings?.get({ slot, market });
+    if (holding !== undefined) pledged.set(subaccount, holding.lots);
+  }
+  return pledged;
 }
 
 /** For cluster 1. */
@@ -66,13 +69,15 @@ export function startTraders(side: Side): void {
   const open = (subaccount: number): Operation => encodeMarketOperation({ type: "subaccountOpen", subaccount });
   side.send(pledger, { slots: Array.from({ length: SUBACCOUNTS }, (_, subaccount) => open(subaccount)) });
   side.send(buyer, { slots: [open(0), encodeMarketOperation({ type: "deposit", subaccount: 0, asset: OWN_ASSET, grains: 1e6 * UNIT })] });
-  const borrowed = new Set<number>();
+  /** The collateral against which each subaccount last borrowed. Without a new loan, later pledges would make it safe. */
+  const borrowed = new Map<number, number>();
   let orders = 0;
   side.repeat(stream, PAUSE_US, () => {
     const market = voucherMarketOf(side.view);
     if (!side.isBusy || market === undefined) return;
-    for (const subaccount of pledgedIn(side, market).filter((each) => each % 2 === 0 && !borrowed.has(each))) {
-      borrowed.add(subaccount);
+    for (const [subaccount, lots] of pledgedIn(side, market)) {
+      if (subaccount % 2 === 1 || lots <= (borrowed.get(subaccount) ?? 0)) continue;
+      borrowed.set(subaccount, lots);
       // It does not know the price, so it tries withdrawals of halving size.
       const sizes = [1_024, 512, 256, 128, 64, 32, 16];
       side.send(pledger, { slots: sizes.flatMap((units) => slotsOf(margin, "withdraw", { subaccount, grains: units * UNIT })) });
