@@ -37,7 +37,7 @@ export function createMachine(options: ConsensusOptions): Machine {
   const records = createRecords({ epoch: domain.epoch, finalView: finalHead.view, recovered: recovered.records });
   const certificates = recoverCertificates(records.all(), options);
   const { finalCertificate } = recovered;
-  const view = recoverView(records.all(), finalHead.view);
+  const view = recoverView(records.all(), recovered);
   const held = heldCertificates(certificates, finalCertificate);
   const lastSigned = new Map<ValidatorIndex, Certificate>();
   for (const certificate of held) noteSigners(lastSigned, certificate);
@@ -153,10 +153,12 @@ function isOfUse({ ballot }: Certificate, finalView: View, finalHash: BlockHash)
   return ballot.view > finalView || (isParentKind(ballot.kind) && ballot.view === finalView && ballot.blockHash === finalHash);
 }
 
-/** The highest view on record, whatever order the records came in. Every entry into a view left one. */
-function recoverView(records: readonly SafetyRecord[], finalView: View): View {
+/** The highest view on record, or the one after the final certificate: an entry by an FC may have left no record (FF10), and a
+ *  certificate that we hold does not move us again. R17 relies on our view being above all of them. */
+function recoverView(records: readonly SafetyRecord[], { finalHead, finalCertificate }: RecoveredConsensus): View {
   const highest = records.at(-1)?.view ?? View.ZERO;
-  return highest > finalView ? highest : View.next(finalView);
+  const provenView = View.of(Math.max(finalHead.view, finalCertificate?.ballot.view ?? 0));
+  return highest > provenView ? highest : View.next(provenView);
 }
 
 function rootFacts({ finalHead, recentFinalHeaders }: RecoveredConsensus): ParentFacts {

@@ -20,7 +20,9 @@ interface Disk {
   readonly records: RecentMap<number, SafetyRecord>;
   /** The highest view on record. */
   highestView: number;
-  /** `highestView` when the validator started. A core that starts at an epoch boundary may advance before its first write completes. */
+  /** The view of the certificate that was saved with each final height since the last start. */
+  readonly provenViews: RecentMap<number, number>;
+  /** The view that its disk proved when the validator started. A core that starts at an epoch boundary may advance before its first write completes. */
   startView: number;
   isSigning: boolean;
   /** The view of the last FC that it forwarded. */
@@ -39,7 +41,15 @@ export function createRecordedFirstChecker({
   membership,
 }: Pick<CheckedCluster, "honest" | "weights" | "membership">): Checker {
   const { provesFinality } = createQuorum(weights, membership?.seats);
-  const disks = weights.map((): Disk => ({ records: new RecentMap(VIEWS_MAX), highestView: 0, startView: 0, isSigning: true }));
+  const disks = weights.map(
+    (): Disk => ({
+      records: new RecentMap(VIEWS_MAX),
+      provenViews: new RecentMap(VIEWS_MAX),
+      highestView: 0,
+      startView: 0,
+      isSigning: true,
+    }),
+  );
   const hashOf = createHeaderHasher();
   const diskOf = (validator: number): Disk => disks[validator] as Disk;
 
@@ -85,9 +95,7 @@ export function createRecordedFirstChecker({
         case "enteredView":
           return onEntered(diskOf(validator), fact);
         case "started":
-          diskOf(validator).isSigning = fact.isSigning;
-          diskOf(validator).startView = diskOf(validator).highestView;
-          diskOf(validator).unrecordedView = undefined;
+          onStarted(diskOf(validator), fact, membership !== undefined);
           return undefined;
         default:
           return undefined;
@@ -96,8 +104,18 @@ export function createRecordedFirstChecker({
   };
 }
 
+/** FF10: the certificate of the final head may be of a later view. With epochs it may be that of a tail block, whose view is used again. */
+function onStarted(disk: Disk, { isSigning, finalHeight }: FactOf<"started">, hasEpochs: boolean): void {
+  const provenView = hasEpochs ? undefined : disk.provenViews.get(finalHeight);
+  disk.provenViews.clear();
+  disk.isSigning = isSigning;
+  disk.startView = Math.max(disk.highestView, provenView === undefined ? 0 : provenView + 1);
+  disk.unrecordedView = undefined;
+}
+
 function onSaved(disk: Disk, { atUs, validator, durable }: FactOf<"saved">): Violation | undefined {
   const { records } = disk;
+  for (const { height, certificate } of durable.finality) disk.provenViews.set(height, certificate.ballot.view);
   for (const record of durable.records) {
     disk.highestView = Math.max(disk.highestView, record.view);
     const earlier = records.get(record.view);
@@ -118,7 +136,7 @@ function onEntered(disk: Disk, { atUs, validator, view, by }: FactOf<"enteredVie
     return accuse(
       atUs,
       [validator],
-      `Validator ${validator} began in view ${view}, although its disk holds a record of view ${startView}.`,
+      `Validator ${validator} began in view ${view}, although its disk shows that it had reached view ${startView}.`,
     );
   }
   if (records.get(view)?.admittedBy !== undefined) return undefined;
@@ -130,6 +148,7 @@ function onEntered(disk: Disk, { atUs, validator, view, by }: FactOf<"enteredVie
 
 function forget(disk: Disk): void {
   disk.records.clear();
+  disk.provenViews.clear();
   disk.highestView = disk.startView = 0;
 }
 

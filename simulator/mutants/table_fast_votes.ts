@@ -39,6 +39,16 @@ export const FAST_VOTE_MUTANTS: readonly Mutant[] = [
     scenario: "fast_lesser_proofs",
   },
   {
+    name: "restart-below-stored-fc",
+    rule: "FF10",
+    class: "fastBlocks",
+    file: "consensus/recovery.ts",
+    find: "finalCertificate?.ballot.view ?? 0",
+    replace: "0",
+    what: "A restart begins below a stored FC, so a validator that resumes signing may do so too early.",
+    scenario: "fast_restart_behind",
+  },
+  {
     name: "fast-vote-after-giving-up",
     rule: "FF4",
     class: "fastBlocks",

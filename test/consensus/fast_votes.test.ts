@@ -123,6 +123,25 @@ t.test("FF10: an entry by an FC, is written with the next vote; one by a smaller
   t.same(seven.records.get(2)?.admittedBy?.ballot, FAST_A);
 });
 
+t.test("FF10, R17: a restart amid catch-up, begins above the stored FC, and resumes signing only beyond that view", async (t) => {
+  const chain = [A];
+  for (let view = 2; view <= 10; view++) chain.push(blockOver(chain.at(-1), view));
+  const fixture = createFixture([1, 1, 1, 1]);
+  const certificate = fixture.certificate(ballotOf("fastVote", chain[9]), [1, 2, 3]);
+  const lost = fixture.vote(0, ballotOf("fastVote", blockOver(chain[9], 11)));
+  const stored = { finalHead: headOf(chain[2]), recentFinalHeaders: chain.slice(0, 3), finalCertificate: certificate };
+  const recovered = { ...stored, records: [], stop: { kind: "fastVote", view: 11 } };
+  const driver = fastDriver({ fixture, mustHear: true, resumesSigning: true, recovered });
+  t.equal(driver.core.view, 11);
+  const held = { votes: [lost], proposals: [], certificates: [certificate] };
+  for (const validator of [1, 2, 3]) driver.step({ type: "signatures", from: directly(validator), held });
+  t.equal(driver.core.status.resumesAbove, 12);
+  driver.step({ type: "synced", headers: chain.slice(3), certificate });
+  driver.step({ type: "work", isAvailable: true });
+  driver.giveUp();
+  t.same(ballotsIn(driver.effects), []);
+});
+
 t.test("FF4, FF10: a restart after a fast vote, repeats it, and gives up with a keep", async (t) => {
   const before = fastDriver();
   before.offer(A);

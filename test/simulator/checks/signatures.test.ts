@@ -166,7 +166,7 @@ t.test("R9 recordBeforeSignature: a record that loses something, a wiped store t
       started(1, { life: 2 }),
       entered(1, view, "start"),
     ])?.detail;
-  t.match(begun(2), /began in view 2, although its disk holds a record of view 3/);
+  t.match(begun(2), /began in view 2, although its disk shows that it had reached view 3/);
   t.equal(begun(3), undefined);
   t.equal(firstViolation(checker(), [observer, entered(1, 2)]), undefined, "an observer keeps no records");
 });
