@@ -57,7 +57,7 @@ function pledgedIn(side: Side, market: number): ReadonlyMap<number, number> {
   for (let subaccount = 0; subaccount < SUBACCOUNTS; subaccount++) {
     const slot = marketsOf(side).subaccount({ owner: side.cast.pledger.account, number: subaccount })?.slot;
     const holding = slot === undefined ? undefined : holdings?.get({ slot, market });
-    if (holding !== undefined) pledged.set(subaccount, holding.lots);
+    if (holding !== undefined) pledged.set(subaccount, holding.lots as number);
   }
   return pledged;
 }
