@@ -41,8 +41,8 @@ export function partiesOf({ scenario, ed25519 }: WorkloadKeys): Readonly<Record<
 export function startChannelTraffic(context: TrafficContext): ModuleTraffic {
   const { scenario, traffic, ed25519, endsAtUs } = context;
   const [stream, parties] = [createStream(scenario.seed, "channels"), partiesOf(context)];
-  // With congestion fees, the fixed fee is soon too low.
-  const offerFactor = namesModule(scenario, "fees") ? 20 : 1;
+  // With congestion fees, the fixed fee is soon too low, and far too low after the evictions of rent.
+  const offerFactor = namesModule(scenario, "fees") ? 2_000 : 1;
   const send: Send = (role, slots, afterUs, onCode) => {
     const atUs = afterUs + stream.between(1, PAUSE_US_MAX);
     const onDone = (done: Outcome): void => onCode(done.type === "final" ? (done.operationCodes[0] ?? -1) : -1, done.atUs);
