@@ -22,7 +22,8 @@ interface Disk {
   highestView: number;
   /** The view of the certificate that was saved with each final height since the last start. */
   readonly provenViews: RecentMap<number, number>;
-  /** The view that its disk proved when the validator started. A core that starts at an epoch boundary may advance before its first write completes. */
+  /** The view that its disk proved when the validator started. A core that starts at an epoch boundary may advance before its first write
+   *  completes. */
   startView: number;
   isSigning: boolean;
   /** The view of the last FC that it forwarded. */
@@ -104,7 +105,7 @@ export function createRecordedFirstChecker({
   };
 }
 
-/** FF10: the certificate of the final head may be of a later view. With epochs it may be that of a tail block, whose view is used again. */
+/** FF10: the certificate of the final head may be of a later view. Not checked with epochs, where it may be of the previous epoch. */
 function onStarted(disk: Disk, { isSigning, finalHeight }: FactOf<"started">, hasEpochs: boolean): void {
   const provenView = hasEpochs ? undefined : disk.provenViews.get(finalHeight);
   disk.provenViews.clear();
