@@ -4,6 +4,7 @@
 import type { BlockHeader, Justification, Proposal, ProposalContents } from "../types/blocks/block.ts";
 import type { BlockHash, Epoch, Height, Moment, StateRoot, TimestampMs, ValidatorIndex, View } from "../types/ids.ts";
 import type { ProtocolRules } from "../types/protocol_rules.ts";
+import type { Changes } from "../types/revisions.ts";
 import type { PenaltyReason, Sender } from "../types/sender.ts";
 import type { BlsSuite, VerifyEd25519 } from "../types/suites.ts";
 import type { BeatenProof } from "../types/votes/beaten_proof.ts";
@@ -173,6 +174,8 @@ export interface ConsensusOptions {
   readonly start?: EpochStart | undefined;
   /** FF15: the executed height from which blocks may be fast, once we have executed it. Left out: never. */
   readonly fastFromHeight?: (() => Height | undefined) | undefined;
+  /** RV3: the changes in force at a height that we have executed, such as a header's `executedHeight`. Left out: revision 0. */
+  readonly changesAt?: ((height: Height) => Changes) | undefined;
   readonly harness?: ConsensusHarness;
 }
 

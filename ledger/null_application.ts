@@ -16,13 +16,14 @@ import type {
   SnapshotPlan,
   StateSnapshot,
 } from "../types/application.ts";
-import { createQuery, EMPTY_QUERIES } from "../types/application.ts";
+import { createQuery } from "../types/application.ts";
 import { assert } from "../types/assert.ts";
 import { asciiBytes, concatBytes, fromHex, toHex } from "../types/bytes.ts";
 import { hashesOf } from "../types/collections/hash_column.ts";
 import { type ChainId, Height, type StateRoot } from "../types/ids.ts";
 import { TRANSACTION_BYTES_MAX } from "../types/limits.ts";
 import type { FinalityMode } from "../types/modules/fast_finality.ts";
+import { changesOf } from "../types/revisions.ts";
 import { bytesOfChunk } from "../types/sync/chunk.ts";
 import { NO_SENDER, type PlainReader } from "../types/transactions/plain.ts";
 import { type Outcome, ReceiptColumn } from "../types/transactions/receipt_column.ts";
@@ -36,10 +37,18 @@ const EXPIRY_NEVER = Height.of(Number.MAX_SAFE_INTEGER);
 const SUCCESS: Outcome = { code: 0, operationCodes: [0] };
 const SNAPSHOT_BYTES = 40;
 
-export function createNullApplication(options: { readonly chainId: ChainId; readonly finality?: FinalityMode }): Application {
-  const { chainId, finality = "standard" } = options;
+export interface NullApplicationOptions {
+  readonly chainId: ChainId;
+  readonly finality?: FinalityMode;
+  /** RV1: that of the genesis, for good, since no plan is executed. Left out: 0. */
+  readonly revision?: number;
+}
+
+export function createNullApplication(options: NullApplicationOptions): Application {
+  const { chainId, finality = "standard", revision = 0 } = options;
   const rootTag = ROOT_TAGS[finality];
-  const queries = finality === "fast" ? { fastFromHeight: () => Height.ZERO } : EMPTY_QUERIES;
+  const changes = changesOf(revision);
+  const queries = { fastFromHeight: () => (finality === "fast" ? Height.ZERO : undefined), changesAt: () => changes };
   let height = Height.ZERO;
   let root: Uint8Array = sha256(concatBytes([rootTag, fromHex(chainId)]));
 

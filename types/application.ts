@@ -13,6 +13,7 @@ import type { Member, MembersParameters } from "./members/members.ts";
 import type { ModuleEvent, ModuleFailure } from "./modules/event.ts";
 import type { MissingModules } from "./modules/missing_modules.ts";
 import type { ProtocolRules } from "./protocol_rules.ts";
+import { type Changes, changesOf } from "./revisions.ts";
 import type { SealedEnvelope } from "./sealing/envelope.ts";
 import type { DueTransaction, KeyHolder, KeySharing } from "./sealing/key_holder.ts";
 import type { SignedKeygenMessage } from "./sealing/keygen.ts";
@@ -303,6 +304,9 @@ export interface Queries {
   isAwaitingProofs(block: NextBlock): boolean;
   /** FF15: the height from which fast finality is on; 0 is genesis. Undefined: it is off, or that height is not executed yet. */
   fastFromHeight(): Height | undefined;
+  /** RV3: the changes under which the block at this height was executed. Voting rules ask at a header's `executedHeight`. A height that
+   *  is not executed yet gets the changes of the last executed one. */
+  changesAt(height: Height): Changes;
 }
 
 export const NO_FEES: TransactionFees = { fee: 0n, offered: 0n };
@@ -321,6 +325,7 @@ export const EMPTY_QUERIES: Queries = {
   dueTransactions: () => [],
   isAwaitingProofs: () => false,
   fastFromHeight: () => undefined,
+  changesAt: () => changesOf(0),
 };
 
 /** Asks one of the queries `Q` by its name. An application may answer more than `Queries`, for those who know its type. */

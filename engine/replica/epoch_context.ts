@@ -54,6 +54,7 @@ export function createEpochContext(
       recovered: membership.start === undefined ? recovered : ofEpoch(recovered, membership.domain),
       resumesSigning: parts.resumesSigning,
       fastFromHeight: () => parts.application.query("fastFromHeight"),
+      changesAt: (height) => parts.application.query("changesAt", height),
     }),
     isFinalityProven: (certificate) => isFinalityProven(certificate, context),
     isJustified: (block) => isBlockJustified(block, context),

@@ -20,6 +20,7 @@ import type { Application } from "../../types/application.ts";
 import { asciiBytes, toHex } from "../../types/bytes.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import { type AccountId, type ChainId, Epoch, type StoreId, TimestampMs, ValidatorIndex } from "../../types/ids.ts";
+import { LATEST_REVISION } from "../../types/revisions.ts";
 import type { SealingSuite } from "../../types/sealing/sealing.ts";
 import type { BlsSuite, VerifyEd25519 } from "../../types/suites.ts";
 import type { SigningDomain } from "../../types/votes/signing.ts";
@@ -188,7 +189,7 @@ export function createWorld(scenario: Scenario, options: WorldOptions): World {
       }),
     createApplication: (node, later) =>
       scenario.application === "null"
-        ? createNullApplication({ chainId, finality: finalityOf(genesis) })
+        ? createNullApplication({ chainId, finality: finalityOf(genesis), revision: scenario.revision ?? LATEST_REVISION })
         : createLedger({
             genesis,
             chainId,

@@ -30,6 +30,8 @@ export interface ScenarioOptions {
   readonly protocol?: Partial<Protocol>;
   readonly application?: Scenario["application"];
   readonly finality?: "standard" | "fast";
+  /** The revision at genesis. Left out: the latest. */
+  readonly revision?: number;
   /** Left out: no sealed transactions. */
   readonly sealing?: Partial<Omit<SealingPlan, "mix">> & { readonly mix?: Readonly<Partial<SealingPlan["mix"]>> };
   /** Omit for a chain without builders. Omitted fields default as in a file. */

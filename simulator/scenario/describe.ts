@@ -49,6 +49,7 @@ export function describeScenario(scenario: Scenario): string {
     ...(protocol.samplesPerSecond === undefined ? [] : [["samplesPerSecond", protocol.samplesPerSecond] as const]),
     ["application", scenario.application],
     ...(scenario.finality === undefined ? [] : [["finality", scenario.finality] as const]),
+    ...(scenario.revision === undefined ? [] : [["revision", `${scenario.revision} at genesis`] as const]),
     ...(scenario.sealing === undefined ? [] : [["sealing", sealingText(scenario.sealing)] as const]),
     ...(scenario.builders === undefined ? [] : [["builders", `[${scenario.builders.map(builderText).join(";")}]`] as const]),
     ...(scenario.markets === undefined ? [] : [["markets", marketsText(scenario.markets)] as const]),

@@ -20,6 +20,8 @@ export interface Scenario {
   readonly application: "ledger" | "null";
   /** Fast finality from genesis on (FF15). A plan in `modules.upgrades` can switch it on later instead. */
   readonly finality?: "fast";
+  /** RV1: the revision at genesis. Left out: the latest. */
+  readonly revision?: number;
   /** The encrypted mempool, with a key that the validators generate. Optional. Requires the ledger and equal weights. */
   readonly sealing?: SealingPlan;
   /** Builder nodes, numbered after the validators. Optional. Requires the ledger. */

@@ -4,6 +4,7 @@
 import * as z from "zod";
 import { pathText } from "../../node/config/json_file.ts";
 import { RANGE_BYTES_MAX } from "../../types/limits.ts";
+import { LATEST_REVISION } from "../../types/revisions.ts";
 import { modulesSchema } from "../modules/scenario_schema.ts";
 import { bridgeSchema } from "./bridge_schema.ts";
 import { type Mistake, scenarioMistakes } from "./check.ts";
@@ -305,6 +306,7 @@ function clusterShape(readText: TextReader) {
       .default("ledger")
       .describe('"null" only orders opaque bytes.'),
     finality: oneOf(["standard", "fast"]).optional().describe("fast: blocks can be final after one round of votes. Default: standard."),
+    revision: integer(0, LATEST_REVISION).exactOptional().describe("The revision of the rules at genesis. Default: the latest."),
     sealing: sealingSchema.exactOptional().describe("Enables the encrypted mempool. {} gives the defaults."),
     builders: listOf(builderSchema, { what: "builders", min: 1, max: BUILDERS_MAX })
       .exactOptional()

@@ -56,6 +56,7 @@ function clusterOf(scenario: ClusterPlan): Plain {
     protocol: unlessEmpty(without({ ...protocol }, { ...DEFAULT_PROTOCOL })),
     application: unless(scenario.application, "ledger"),
     finality: scenario.finality,
+    revision: scenario.revision,
     sealing: scenario.sealing === undefined ? undefined : sealingOf(scenario.sealing),
     builders: scenario.builders?.map((builder) => without({ ...builder }, { ...DEFAULT_BUILDER })),
     markets: scenario.markets && without({ ...scenario.markets }, { ...DEFAULT_MARKETS }),

@@ -4,6 +4,7 @@ import { createConsensus } from "../../consensus/core.ts";
 import type { Consensus, ConsensusEffect, ConsensusInput, ConsensusTimer, FinalHead } from "../../consensus/interface.ts";
 import type { BlockHeader, EpochEnd, Proposal } from "../../types/blocks/block.ts";
 import { type BlockHash, Epoch, Height, ValidatorIndex, ZERO_HASH } from "../../types/ids.ts";
+import { changesOf, LATEST_REVISION } from "../../types/revisions.ts";
 import type { Certificate } from "../../types/votes/vote.ts";
 import type { TwinsFixture } from "./fixture.ts";
 import { activeValidatorsOf, instanceCountOf, type TwinsScenario, validatorOf } from "./scenario.ts";
@@ -76,7 +77,7 @@ function coreOf({ fixture, scenario }: Stage, validator: number, closing: FinalH
     isKeyShared: scenario.twins.includes(validator),
     skipsDoubleSignCheck: true,
   };
-  const options = fixture.options(validator, harness, closing);
+  const options = { ...fixture.options(validator, harness, closing), changesAt: () => changesOf(scenario.revision ?? LATEST_REVISION) };
   return createConsensus(scenario.finality === "fast" ? { ...options, fastFromHeight: () => Height.ZERO } : options);
 }
 

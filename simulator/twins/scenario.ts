@@ -3,6 +3,8 @@
  *  follows: the newcomer, validator number `validators`. Each schema error names its path and what is allowed there; nothing is guessed
  *  or filled in. */
 
+import { LATEST_REVISION } from "../../types/revisions.ts";
+
 export interface TwinsRound {
   /** The validator that leads the view of this round's number (from 1). When it is twinned, both copies lead. */
   readonly leader: number;
@@ -19,6 +21,8 @@ export interface TwinsRound {
 export interface TwinsMode {
   /** Fast finality is on from genesis, and blocks have a transaction (FF1). If omitted, it is off. */
   readonly finality?: "fast";
+  /** RV1: the chain's revision. If omitted, it is the latest. */
+  readonly revision?: number;
   /** The twins stay cut off when the network heals, so the honest validators must recover without their ballots. */
   readonly silent?: true;
 }
@@ -60,7 +64,7 @@ export function parseTwinsScenario(value: unknown): ParsedScenario {
   const mistakes: string[] = [];
   const document = objectAt(
     value,
-    { path: "(file)", allowed: ["type", "validators", "twins", "rounds", "boundary", "finality", "silent"] },
+    { path: "(file)", allowed: ["type", "validators", "twins", "rounds", "boundary", "finality", "revision", "silent"] },
     mistakes,
   );
   if (document === undefined) return { ok: false, mistakes };
@@ -84,8 +88,8 @@ export function parseTwinsScenario(value: unknown): ParsedScenario {
 
 /** JSON with one round a line, as scenario files are kept. */
 export function formatScenario(scenario: TwinsScenario): string {
-  const { type, validators, twins, boundary, finality, silent, rounds } = scenario;
-  const end = Object.entries({ boundary, finality, silent })
+  const { type, validators, twins, boundary, finality, revision, silent, rounds } = scenario;
+  const end = Object.entries({ boundary, finality, revision, silent })
     .map(([key, value]) => (value === undefined ? "" : `, "${key}": ${JSON.stringify(value)}`))
     .join("");
   const head = `"type": ${JSON.stringify(type)}, "validators": ${validators}, "twins": ${JSON.stringify(twins)}${end}`;
@@ -110,10 +114,15 @@ interface Bounds {
   readonly max: number;
 }
 
-function modeAt({ finality = "standard", silent = false }: Readonly<Record<string, unknown>>, mistakes: string[]): TwinsMode {
+function modeAt({ finality = "standard", revision, silent = false }: Readonly<Record<string, unknown>>, mistakes: string[]): TwinsMode {
   if (finality !== "standard" && finality !== "fast") mistakes.push(`finality: must be "standard" or "fast", not ${shown(finality)}`);
   if (typeof silent !== "boolean") mistakes.push(`silent: must be true or false, not ${shown(silent)}`);
-  return { ...(finality === "fast" && { finality }), ...(silent === true && { silent }) };
+  const chosen = revision === undefined ? undefined : integerAt(revision, { path: "revision", min: 0, max: LATEST_REVISION }, mistakes);
+  return {
+    ...(finality === "fast" && { finality }),
+    ...(chosen !== undefined && { revision: chosen }),
+    ...(silent === true && { silent }),
+  };
 }
 
 function twinsAt(value: unknown, validators: number, mistakes: string[]): readonly number[] {

@@ -87,6 +87,8 @@ export interface ClusterOptions {
   /** Nodes that follow and never sign, after the validators. Only over the ledger. */
   readonly observers?: number;
   readonly finality?: "fast" | "standard";
+  /** Left out: the latest. */
+  readonly revision?: number;
   readonly delayMs?: readonly [number, number];
   readonly config?: Partial<ReplicaConfig>;
   /** Left out: nobody starts before `restart`. */
@@ -192,6 +194,7 @@ function worldOf({
   answerBytesMax,
   world,
   finality,
+  revision,
 }: ClusterOptions): World {
   const plan = scenario("test", {
     seed,
@@ -201,6 +204,7 @@ function worldOf({
     application: ledger === undefined ? "null" : "ledger",
     workload: { clients: 0 },
     ...(finality === "fast" ? { finality } : {}),
+    ...(revision === undefined ? {} : { revision }),
     ...(ledger?.sealing === undefined ? {} : { sealing: ledger.sealing }),
     ...(observers === 0 ? {} : { builders: Array.from({ length: observers }, () => ({})) }),
   }).build();

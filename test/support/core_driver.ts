@@ -11,6 +11,7 @@ import type {
 } from "../../consensus/interface.ts";
 import type { BlockHeader, Justification, Proposal } from "../../types/blocks/block.ts";
 import { TimestampMs, type TransactionHash } from "../../types/ids.ts";
+import { changesOf, LATEST_REVISION } from "../../types/revisions.ts";
 import type { Sender } from "../../types/sender.ts";
 import type { SafetyRecord } from "../../types/votes/safety_record.ts";
 import type { Ballot, Certificate } from "../../types/votes/vote.ts";
@@ -57,6 +58,8 @@ export function createDriver(
     readonly mustHear?: boolean;
     readonly resumesSigning?: boolean;
     readonly fastFromHeight?: number;
+    /** Left out: the latest. */
+    readonly revision?: number;
   } = {},
 ): CoreDriver {
   const fixture = options.fixture ?? createFixture(options.weights ?? [1, 1, 1, 1]);
@@ -69,6 +72,7 @@ export function createDriver(
     ...(mustHear === true ? { harness: {} } : {}),
     resumesSigning,
     fastFromHeight: () => options.fastFromHeight,
+    changesAt: () => changesOf(options.revision ?? LATEST_REVISION),
   });
   const effects: ConsensusEffect[] = [];
   const records = new Map<number, SafetyRecord>();

@@ -1,0 +1,44 @@
+/** RV2: every change to a rule that validators must agree on, with the revision that brings it. Code asks `changes.someName`, never the
+ *  number. A released revision gets no further names (RV6). */
+
+import { assert } from "./assert.ts";
+
+export interface Change {
+  readonly revision: number;
+  /** What stays open on a chain without the change, as one sentence for its operators. */
+  readonly without: string;
+}
+
+/** The revision that new chains start with. */
+export const LATEST_REVISION = 1;
+
+/** By name, for example `rowDeposits: { revision: 1, without: "Anybody can fill a table for the price of its fees." }`. */
+export const CHANGES = {} as const satisfies Readonly<Record<string, Change>>;
+
+export type ChangeName = keyof typeof CHANGES;
+
+/** Whether each change is in force. */
+export type Changes = { readonly [Name in ChangeName]: boolean };
+
+const ENTRIES: readonly (readonly [string, Change])[] = Object.entries<Change>(CHANGES);
+
+const BY_REVISION: readonly Changes[] = Array.from({ length: LATEST_REVISION + 1 }, (_, revision) =>
+  Object.freeze(Object.fromEntries(ENTRIES.map(([name, change]) => [name, change.revision <= revision])) as Changes),
+);
+
+/** Returns the same object for the same revision, which is 0 to `LATEST_REVISION`. */
+export function changesOf(revision: number): Changes {
+  const changes = BY_REVISION[revision];
+  assert(changes !== undefined, "UP7: a node stops before a revision that it lacks");
+  return changes;
+}
+
+/** What stays open on a chain of this revision: one sentence for each later change. */
+export function openAt(revision: number): readonly string[] {
+  return ENTRIES.flatMap(([, change]) => (change.revision > revision ? [change.without] : []));
+}
+
+assert(
+  ENTRIES.every(([, { revision }]) => revision >= 1 && revision <= LATEST_REVISION),
+  "every change belongs to a revision from 1 to the latest",
+);
