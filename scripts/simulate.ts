@@ -24,6 +24,7 @@ import { seedWithFastFinality, withFastFinality } from "../simulator/scenario/fi
 import { findScenario } from "../simulator/scenario/library.ts";
 import { writeScenario } from "../simulator/scenario/write.ts";
 import { shrink } from "../simulator/shrink.ts";
+import { describeSpeed } from "../simulator/speed/comparison.ts";
 import { createSweep, type Sweep, type SweepCase, type SweepFailure } from "../simulator/sweep.ts";
 import { describeUnreached } from "../simulator/trace/coverage.ts";
 import type { Fact } from "../simulator/trace/facts.ts";
@@ -56,6 +57,7 @@ async function main(args: readonly string[]): Promise<number> {
     const result = sweep.run(next);
     runningMs += performance.now() - runStartedMs;
     emitRun(options, next, result);
+    if (result.speed !== undefined && result.violation === undefined) say(`${next.name} under attack: ${describeSpeed(result.speed)}`);
     const failure = sweep.failures.at(-1);
     if (failure?.case === next) {
       reportFailure(options, failure, say);
@@ -108,8 +110,8 @@ function readScenarioOrFail(file: string, modules: readonly SimulatedModule[]): 
 
 function emitRun(options: SimulateOptions, { name, seed }: SweepCase, result: ReturnType<typeof runScenario>): void {
   if (!options.json) return;
-  const { verdict, violation, traceHash, events, simulatedMs, finalHeight, finalHeights } = result;
-  const run = { type: "run", name, seed, verdict, violation, traceHash, events, simulatedMs, finalHeight, finalHeights };
+  const { verdict, violation, traceHash, events, simulatedMs, finalHeight, finalHeights, speed } = result;
+  const run = { type: "run", name, seed, verdict, violation, traceHash, events, simulatedMs, finalHeight, finalHeights, speed };
   process.stdout.write(`${JSON.stringify(run)}\n`);
 }
 

@@ -16,6 +16,8 @@ import { probeApplications } from "./modules/probe.ts";
 import type { Tally } from "./modules/tally.ts";
 import { clustersOf } from "./scenario/clusters.ts";
 import type { Scenario } from "./scenario/manifest.ts";
+import { baselineOf, compareSpeed, findSpeedViolation, type SpeedComparison } from "./speed/comparison.ts";
+import { createSpeedMeter, type Speed } from "./speed/meter.ts";
 import { mergeCoverage } from "./trace/coverage.ts";
 import type { Fact, Observer } from "./trace/facts.ts";
 import { createStream } from "./trace/streams.ts";
@@ -51,6 +53,8 @@ export interface RunResult extends ClusterResult {
   readonly simulatedMs: number;
   /** By cluster; absent if the scenario has only one. */
   readonly finalHeights?: readonly number[];
+  /** With `expectSpeed`, unless another invariant was violated. */
+  readonly speed?: SpeedComparison;
 }
 
 export function runScenario(scenario: Scenario, options: RunOptions): RunResult {
@@ -60,7 +64,38 @@ export function runScenario(scenario: Scenario, options: RunOptions): RunResult 
     const violation = probeApplications(each, options.modules);
     if (violation !== undefined) return failureWithoutRun(violation);
   }
-  return new Run(scenario, options).finish();
+  return scenario.expectSpeed === undefined ? new Run(scenario, options).finish() : runBesideBaseline(scenario, options);
+}
+
+interface Measured {
+  readonly result: RunResult;
+  readonly speed: Speed;
+}
+
+/** The last baseline, since a search or a shrinker needs the same one for run after run. */
+let lastBaseline: (Measured & { readonly key: string; readonly modules: RunOptions["modules"] }) | undefined;
+
+/** UA1. Observers and scripts see only the run under attack. */
+function runBesideBaseline(scenario: Scenario, options: RunOptions): RunResult {
+  const { result, speed: attacked } = measure(scenario, options);
+  if (result.violation !== undefined) return result;
+  const { modules, signatures = "fast" } = options;
+  const calm = baselineOf(scenario);
+  const key = `${signatures} ${JSON.stringify(calm)}`;
+  if (lastBaseline?.key !== key || lastBaseline.modules !== modules)
+    lastBaseline = { key, modules, ...measure(calm, { modules, signatures }) };
+  const failed = (violation: Violation): RunResult => ({ ...result, verdict: "violation", violation, violations: [violation] });
+  const ofBaseline = lastBaseline.result.violation;
+  if (ofBaseline !== undefined) return failed({ ...ofBaseline, detail: `In the run without the attack: ${ofBaseline.detail}` });
+  const speed = compareSpeed({ attacked, baseline: lastBaseline.speed });
+  const violation = findSpeedViolation(speed, scenario.phases.faultsMs * 1_000);
+  return { ...(violation === undefined ? result : failed(violation)), speed };
+}
+
+function measure(scenario: Scenario, options: RunOptions): Measured {
+  const meter = createSpeedMeter(scenario);
+  const result = new Run(scenario, { ...options, observers: [meter.observe, ...(options.observers ?? [])] }).finish();
+  return { result, speed: meter.read() };
 }
 
 /** The result of a run that failed before its cluster produced any fact. */

@@ -7,6 +7,7 @@ import type { SignatureTier } from "./cluster/world.ts";
 import type { SimulatedModule } from "./module_sim.ts";
 import { realise } from "./realise.ts";
 import { type RunResult, runScenario } from "./run.ts";
+import { speedMistakes } from "./scenario/check.ts";
 import { clusterMistakes, clustersOf, mapClusters } from "./scenario/clusters.ts";
 import { withStandardFinality } from "./scenario/finality.ts";
 import type { ClusterPlan, Fault, Scenario } from "./scenario/manifest.ts";
@@ -37,8 +38,11 @@ type Action = { readonly cluster: number } & (
   | { readonly type: "act"; readonly byzantineValidator: number; readonly view: number | undefined }
 );
 
-export function shrink(scenario: Scenario, options: ShrinkOptions): Shrunk {
+export function shrink(given: Scenario, options: ShrinkOptions): Shrunk {
   const search = createSearch(options);
+  // Another failure needs neither the baseline nor the time to measure.
+  const { expectSpeed, ...unmeasured } = given;
+  const scenario = expectSpeed === undefined || options.invariant === "speed" ? given : search.keepIfFailing(given, unmeasured);
   // Without its faults nobody uses state sync, so that expectation would pass for the failure that is sought.
   const unexpecting = mapClusters(scenario, ({ expectStateSync: _, ...plan }) => plan);
   const expectsStateSync = clustersOf(scenario).some(({ expectStateSync }) => expectStateSync !== undefined);
@@ -129,7 +133,8 @@ function createSearch(options: ShrinkOptions): Search {
       }));
       const changes = clustersOf(candidate).flatMap(({ members }) => members?.changes ?? []);
       const isAllAsked = changes.every(({ atMs }) => atMs < faultsMs) && clusterMistakes(candidate).length === 0;
-      if (faultsMs < smallest.phases.faultsMs && isAllAsked) smallest = keepIfFailing(smallest, candidate);
+      const canMeasure = speedMistakes(candidate).length === 0;
+      if (faultsMs < smallest.phases.faultsMs && isAllAsked && canMeasure) smallest = keepIfFailing(smallest, candidate);
     }
     return smallest;
   }

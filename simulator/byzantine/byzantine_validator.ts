@@ -52,7 +52,7 @@ interface Role {
 export function createByzantineValidator(parts: ByzantineParts): ByzantineMachine {
   let isFast = false;
   const roles = parts.roles.map(
-    (role): Role => ({ strategy: STRATEGY_FACTORIES[role.strategy](), context: contextOf(parts, role, () => isFast) }),
+    (role): Role => ({ strategy: STRATEGY_FACTORIES[role.strategy](role), context: contextOf(parts, role, () => isFast) }),
   );
 
   /** Passes items through one hook of every strategy that has it. */

@@ -42,6 +42,7 @@ import { createPrivateCertificate } from "./private_certificate.ts";
 import { createRelayedForgeries } from "./relayed_forgeries.ts";
 import { createReturnedProposals } from "./returned_proposals.ts";
 import { createRevokedBlock } from "./revoked_block.ts";
+import { createScheduled } from "./scheduled.ts";
 import { createSelectiveSending } from "./selective_sending.ts";
 import { createShareWithholding } from "./share_withholding.ts";
 import { createSilentChecker } from "./silent_checker.ts";
@@ -114,6 +115,7 @@ export const STRATEGY_FACTORIES: Readonly<Record<StrategyName, StrategyFactory>>
   wrongCommits: createWrongCommits,
   lyingChecker: createLyingChecker,
   silentChecker: createSilentChecker,
+  scheduled: createScheduled,
   fastVoteAndTimeout: createFastVoteAndTimeout,
   keepEverything: createKeepEverything,
   phantomBlocks: createPhantomBlocks,

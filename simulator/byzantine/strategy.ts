@@ -8,7 +8,7 @@ import type { AccountId, TransactionHash, ValidatorIndex } from "../../types/ids
 import type { SealingSuite } from "../../types/sealing/sealing.ts";
 import type { SigningDomain } from "../../types/votes/signing.ts";
 import type { Ballot, SignedVote } from "../../types/votes/vote.ts";
-import type { MessageKind } from "../scenario/manifest.ts";
+import type { ByzantineRole, MessageKind } from "../scenario/manifest.ts";
 import type { WireMessage } from "../trace/facts.ts";
 import type { Stream } from "../trace/streams.ts";
 
@@ -94,4 +94,4 @@ export interface Strategy {
 /** A transaction hash that nobody knows, for proposals whose body does not exist. */
 export type UnknownTransaction = TransactionHash;
 
-export type StrategyFactory = () => Strategy;
+export type StrategyFactory = (role?: ByzantineRole) => Strategy;

@@ -23,6 +23,7 @@ export const INVARIANTS = [
   "attribution",
   "noProgressWhenCut",
   "progress",
+  "speed",
   "conservation",
   "executedOnce",
   "everyTransactionAnswered",

@@ -13,6 +13,9 @@ export interface Mistake {
 /** Faults after which the validator never signs again. */
 export const LOST_FOR_GOOD: readonly FaultType[] = ["wipe", "bitFlip", "truncate", "rollback"];
 
+/** A shorter measurement of speed says little. */
+const MEASURED_MS_MIN = 2_000;
+
 /** All mistakes, in the order of the file. */
 export function scenarioMistakes(scenario: Scenario): readonly Mistake[] {
   return [
@@ -28,6 +31,7 @@ export function scenarioMistakes(scenario: Scenario): readonly Mistake[] {
     ...scenario.faults.flatMap((fault, index) => faultMistakes(fault, `faults[${index}]`, scenario)),
     ...byzantineMistakes(scenario),
     ...expectationMistakes(scenario),
+    ...speedMistakes(scenario),
   ];
 }
 
@@ -257,6 +261,15 @@ function expectationMistakes(scenario: Scenario): Mistake[] {
   if (3 * weight > 2 * total) return [];
   const who = "honest validators that no fault takes for good";
   return [{ path: "expect", message: `${expect} needs more than two thirds of the weight in ${who}: they have ${weight} of ${total}` }];
+}
+
+export function speedMistakes({ expectSpeed, expect, phases, clusters }: Scenario): Mistake[] {
+  if (expectSpeed === undefined) return [];
+  if (expect !== "pass" || clusters !== undefined) return [{ path: "expectSpeed", message: "needs expect: pass, and a single cluster" }];
+  const leastMs = expectSpeed.fromMs + MEASURED_MS_MIN;
+  return phases.faultsMs >= leastMs
+    ? []
+    : [{ path: "expectSpeed", message: `needs time to measure: phases.faultsMs of ${leastMs} or more` }];
 }
 
 const sumOf = (weights: readonly number[]): number => weights.reduce((sum, weight) => sum + weight, 0);

@@ -7,6 +7,9 @@ export const DEFAULT_NAME = "unnamed";
 export const DEFAULT_SEED = 1;
 export const DEFAULT_VALIDATORS = 4;
 
+/** What `expectSpeed: {}` means. */
+export const DEFAULT_SPEED_FROM_MS = 10_000;
+
 export const DEFAULT_TOPOLOGY: Topology = { type: "uniform", delayMs: [5, 15] };
 
 export const DEFAULT_PROTOCOL: Protocol = {

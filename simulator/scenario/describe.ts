@@ -43,6 +43,7 @@ export function describeScenario(scenario: Scenario): string {
     ...(protocol.joiningLead === undefined ? [] : [["joiningLead", protocol.joiningLead] as const]),
     ...(protocol.prunes === true ? [["prunes", "true"] as const] : []),
     ...(scenario.expectStateSync === undefined ? [] : [["expectStateSync", `[${scenario.expectStateSync.join(",")}]`] as const]),
+    ...(scenario.expectSpeed === undefined ? [] : [["expectSpeed", `${scenario.expectSpeed.fromMs}ms`] as const]),
     ...(protocol.checkpointDepth === undefined ? [] : [["checkpointDepth", protocol.checkpointDepth] as const]),
     ...(protocol.proofDelayMs === undefined ? [] : [["proofDelayMs", protocol.proofDelayMs] as const]),
     ...(protocol.sharedChecks === undefined ? [] : [["sharedChecks", protocol.sharedChecks] as const]),
@@ -179,8 +180,9 @@ const linkText = ({ from, to }: { readonly from: readonly number[]; readonly to:
 
 const byText = (validator: number | undefined): string => (validator === undefined ? "" : `,${validator}`);
 
-function byzantineText({ validator, strategy, chance, views }: ByzantineRole): string {
-  return `${validator}:${strategy}:${views === undefined ? chance : `views${views.join(",")}`}`;
+function byzantineText({ validator, strategy, chance, views, schedule }: ByzantineRole): string {
+  const rules = schedule === undefined ? "" : JSON.stringify(schedule).replaceAll('"', "");
+  return `${validator}:${strategy}${rules}:${views === undefined ? chance : `views${views.join(",")}`}`;
 }
 
 function marketsText({ perSecond, ...more }: NonNullable<Scenario["markets"]>): string {

@@ -40,8 +40,14 @@ export function directionsOf(fault: LinksFault, validators: number): readonly Di
   return fault.bothWays && !isSymmetric ? [forward, { from: forward.to, to: forward.from }] : [forward];
 }
 
-export const rolesOf = ({ validator, strategy: strategies, chance, views }: ReadByzantine): readonly ByzantineRole[] =>
-  [...new Set(strategies)].map((strategy) => ({ validator, strategy, chance, ...(views === undefined ? {} : { views }) }));
+export const rolesOf = ({ validator, strategy: strategies, chance, views, schedule }: ReadByzantine): readonly ByzantineRole[] =>
+  [...new Set(strategies)].map((strategy) => ({
+    validator,
+    strategy,
+    chance,
+    ...(views === undefined ? {} : { views }),
+    ...(strategy === "scheduled" && schedule && { schedule }),
+  }));
 
 function linkActionOf(fault: LinksFault, direction: Direction): FaultAction {
   if (fault.type === "bandwidth") return { type: fault.type, ...direction, bytesPerSecond: fault.bytesPerSecond };

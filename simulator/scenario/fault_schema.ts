@@ -18,6 +18,7 @@ import {
 } from "./fields.ts";
 import { MESSAGE_KINDS, STRATEGIES } from "./manifest.ts";
 import { bytesPerSecond, duration, durationRange, probability, wholeDuration } from "./quantities.ts";
+import { scheduleSchema } from "./schedule.ts";
 
 const TIME_MS_MAX = 3_600_000;
 const DELAY_MS_MAX = 600_000;
@@ -169,5 +170,9 @@ export const byzantineSchema = strict({
   views: listOf(viewOrHeight, { what: "views", max: 10_000 })
     .exactOptional()
     .describe('The views in which it misbehaves, instead of "chance".'),
+  schedule: scheduleSchema.exactOptional().describe('The rules of the strategy "scheduled".'),
+}).refine(({ strategy, schedule }) => strategy.includes("scheduled") === (schedule !== undefined), {
+  error: 'the strategy "scheduled" and the key "schedule" need each other',
+  path: ["schedule"],
 });
 export type ReadByzantine = z.output<typeof byzantineSchema>;

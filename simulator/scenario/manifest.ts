@@ -3,9 +3,11 @@
 
 import type { MembersParameters } from "../../types/members/members.ts";
 import type { MessageKind } from "./message_kinds.ts";
+import type { ScheduleRule } from "./schedule.ts";
 import type { StrategyName } from "./strategies.ts";
 
 export * from "./message_kinds.ts";
+export type { ScheduleRule } from "./schedule.ts";
 export * from "./strategies.ts";
 
 export interface Scenario {
@@ -43,6 +45,8 @@ export interface Scenario {
   readonly expect: "pass" | "stall" | "break";
   /** The run fails unless each of these validators completes a state sync. */
   readonly expectStateSync?: readonly number[];
+  /** UA1: from this time to the end of the fault phase, the run must keep up with the same run without the attack. */
+  readonly expectSpeed?: { readonly fromMs: number };
   /** SC9: clusters 1, 2, ... beside the one that the other fields describe. Drivers read them with `clustersOf`. */
   readonly clusters?: readonly ClusterPlan[];
   /** A bridge between clusters 0 and 1, with its clients and relayers. */
@@ -51,7 +55,10 @@ export interface Scenario {
   readonly cluster?: number;
 }
 
-export type ClusterPlan = Omit<Scenario, "version" | "name" | "seed" | "phases" | "ties" | "clusters" | "bridge" | "cluster">;
+export type ClusterPlan = Omit<
+  Scenario,
+  "version" | "name" | "seed" | "phases" | "ties" | "clusters" | "bridge" | "cluster" | "expectSpeed"
+>;
 
 /** Cluster 0 is the home of the route's asset, and cluster 1 has its vouchers. */
 export interface BridgePlan {
@@ -373,4 +380,6 @@ export interface ByzantineRole {
   readonly chance: number;
   /** The views in which it acts, instead of `chance`. The shrinker uses this. */
   readonly views?: readonly number[];
+  /** The rules of the strategy `scheduled`. */
+  readonly schedule?: readonly ScheduleRule[];
 }

@@ -17,6 +17,7 @@ import {
   DEFAULT_PROTOCOL,
   DEFAULT_SEALING,
   DEFAULT_SEED,
+  DEFAULT_SPEED_FROM_MS,
   DEFAULT_TOPOLOGY,
   DEFAULT_VALIDATORS,
   DEFAULT_WORKLOAD,
@@ -259,6 +260,10 @@ const phasesSchema = strict({
     .describe("After the faults end, all validators must agree and every transaction must have an outcome within this time. Default: 1m."),
 });
 
+const speedSchema = strict({ from: wholeDuration(0, PHASE_MS_MAX).default(DEFAULT_SPEED_FROM_MS).describe("Default: 10s.") })
+  .transform(({ from }) => ({ fromMs: from }))
+  .describe("From this time to the end of the fault phase, the chain must keep half the speed that it has without the attack.");
+
 function topologySchema(readText: TextReader) {
   const inline = strict({
     regions: listOf(text(64), { what: "names of regions", max: 64 }),
@@ -351,6 +356,7 @@ function fileSchema(readText: TextReader) {
     ties: oneOf(["fifo", "shuffle"]).default("fifo").describe("The order of simulated events at the same time."),
     expect,
     expectStateSync,
+    expectSpeed: speedSchema.exactOptional(),
     clusters: listOf(withOneSize(strict(ofCluster)), { what: "further clusters", min: 1, max: CLUSTERS_MAX - 1 })
       .exactOptional()
       .describe("Clusters 1, 2 and 3, each a chain of its own. The top level describes cluster 0, and all share its seed and phases."),

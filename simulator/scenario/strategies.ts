@@ -43,6 +43,7 @@ export const CHAOS_STRATEGIES = [
   "wrongCommits",
   "lyingChecker",
   "silentChecker",
+  "scheduled",
 ] as const;
 
 /** Strategies against sealed transactions: they do nothing where a scenario seals nothing. */

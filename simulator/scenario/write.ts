@@ -41,6 +41,7 @@ function briefly(scenario: Scenario): Plain {
     ties: unless(scenario.ties, "fifo"),
     expect,
     expectStateSync,
+    expectSpeed: scenario.expectSpeed && { from: scenario.expectSpeed.fromMs },
     clusters: scenario.clusters?.map(clusterOf),
     bridge: scenario.bridge,
   });
@@ -102,8 +103,8 @@ function membersOf({ seats, fromHeight, parameters, changes, silent }: MembersPl
   return defined({ seats, fromHeight, parameters: unlessEmpty(own), changes: unlessEmpty(changes), silent });
 }
 
-function byzantineOf({ validator, strategy, chance, views }: ByzantineRole): Plain {
-  return defined({ validator, strategy, chance: unless(chance, 1), views });
+function byzantineOf({ validator, strategy, chance, views, schedule }: ByzantineRole): Plain {
+  return defined({ validator, strategy, chance: unless(chance, 1), views, schedule });
 }
 
 /** The fields that differ from these. */

@@ -21,6 +21,10 @@ const WORDS: Readonly<Record<string, InvariantWords>> = {
     holds: "While a quorum is running and connected, new blocks become final. After the last fault all honest validators catch up.",
     broken: "Blocks became final too late, or not on every honest validator",
   },
+  speed: {
+    holds: "Under attack the chain keeps half of its blocks and honest transactions, and its median latency at most triples.",
+    broken: "The attack slowed the chain too much",
+  },
   noProgressWhenCut: {
     holds: "While the faults leave no quorum, no new block becomes final.",
     broken: "A block became final without a quorum",
