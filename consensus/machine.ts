@@ -69,6 +69,8 @@ export interface Machine {
   readonly tree: BlockTree;
   readonly certificates: Certificates;
   readonly votes: VoteCollector;
+  /** FF12: keeps that came before any fast vote for their block, by view and validator. None is of a view that we have left. */
+  readonly earlyKeeps: Map<View, Map<ValidatorIndex, Slot>>;
   readonly pacemaker: Pacemaker;
   readonly seen: SeenProposals<SeenProposal>;
   /** Final blocks of the schedule window, ascending, the root last. */
@@ -179,6 +181,7 @@ export function enterView(
   machine.timeoutsAsked = undefined;
   machine.bestParent = undefined;
   machine.votes.forgetWhere((old) => isViewOver(machine, old));
+  for (const old of machine.earlyKeeps.keys()) if (old < view) machine.earlyKeeps.delete(old);
   machine.seen.prune(View.of(Math.max(0, view - SEEN_VIEWS_MAX)));
   machine.pacemaker.enterView({ nowMs: machine.nowMs, isLost: by === "TC" || by === "KC", isProposalDue: by === "KC" });
   if (by !== "QC" || !isFastCertificate(machine, certificate)) persist(machine, view, { admittedBy: certificate });

@@ -52,6 +52,7 @@ export function createMachine(options: ConsensusOptions): Machine {
     tree: createBlockTree(rootFacts(recovered)),
     certificates,
     votes: createVoteCollector(options),
+    earlyKeeps: new Map(),
     pacemaker: createPacemaker(options.config),
     seen: createSeenProposals(),
     finalBlocks: scheduleBlocks(recovered, start),

@@ -3,7 +3,7 @@
  *  never replaces one. R12 two ballots of one validator become evidence when both signatures verify. R5 we time out when the leader does. */
 
 import { areVotesConflicting } from "../crypto/evidence.ts";
-import { Height, ZERO_HASH } from "../types/ids.ts";
+import { Height, type ValidatorIndex, ZERO_HASH } from "../types/ids.ts";
 import { FUTURE_VIEWS_MAX } from "../types/limits.ts";
 import type { Sender } from "../types/sender.ts";
 import { isFastKind } from "../types/votes/fast_finality.ts";
@@ -24,7 +24,13 @@ export function onVote(machine: Machine, from: Sender, vote: SignedVote): void {
   if (validator === machine.self && from.type !== "self") return void onOwnVote(machine, from, vote);
   if (isDirect(from, vote)) helpLaggard(machine, vote);
   // FF12: otherwise a validator could fill our memory with keeps.
-  if (ballot.kind === "keep" && !hasFastVote(machine, ballot)) return;
+  if (ballot.kind === "keep" && !hasFastVote(machine, ballot)) return holdEarlyKeep(machine, from, vote);
+  countVote(machine, from, vote);
+  if (ballot.kind === "fastVote") countEarlyKeeps(machine, ballot);
+}
+
+function countVote(machine: Machine, from: Sender, vote: SignedVote): void {
+  const { ballot, validator } = vote;
   const slot = fillSlot(machine, from, vote);
   if (slot === undefined) return;
   machine.lastVoteViews.set(validator, ballot.view);
@@ -32,6 +38,25 @@ export function onVote(machine: Machine, from: Sender, vote: SignedVote): void {
   if (isCertificateHeld(machine, ballot) || !machine.votes.hasQuorum(ballot)) return;
   if (ballot.kind === "fastVote" && !addsCertificate(machine, ballot)) return;
   if (!postponeCheck(machine, ballot)) certifyVotes(machine, ballot);
+}
+
+/** FF12: gossip hides a repetition of the same bytes for a long time, so a keep that overtakes its fast vote must not be lost. */
+function holdEarlyKeep(machine: Machine, from: Sender, vote: SignedVote): void {
+  const { view } = vote.ballot;
+  const held = machine.earlyKeeps.get(view) ?? new Map<ValidatorIndex, Slot>();
+  if (view < machine.view || held.has(vote.validator)) return;
+  const slot: Slot = { vote, from, isVerified: false };
+  if (isDirect(from, vote) || verifySlot(machine, slot)) machine.earlyKeeps.set(view, held.set(vote.validator, slot));
+}
+
+function countEarlyKeeps(machine: Machine, fastVote: Ballot): void {
+  const held = machine.earlyKeeps.get(fastVote.view);
+  if (held === undefined) return;
+  for (const { from, vote } of held.values()) {
+    if (!hasFastVote(machine, vote.ballot)) continue;
+    held.delete(vote.validator);
+    countVote(machine, from, vote);
+  }
 }
 
 /** Whether a verified fast vote names the block of this ballot. */

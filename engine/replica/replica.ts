@@ -16,7 +16,7 @@ import { acceptBid, isBundleWaiting } from "./builders/bid_flow.ts";
 import { buildBlock, resumeBuild } from "./builders/build_flow.ts";
 import { materialFor, notifyBuildable, opportunityAfter } from "./builders/opportunities.ts";
 import type { Context } from "./context.ts";
-import { isBelowCheckpoint, isRequested, recountWork, sendRequest } from "./context.ts";
+import { armTimer, isBelowCheckpoint, isRequested, recountWork, sendRequest } from "./context.ts";
 import { createContext, type ReplicaOptions } from "./create_context.ts";
 import { checkingContextOf } from "./epochs/attested.ts";
 import { acceptBoundary, askForBoundary, beginNextEpoch, isOfOtherEpoch, notifyEpoch } from "./epochs/epoch_flow.ts";
@@ -165,12 +165,23 @@ class Machine implements Replica {
     const waiting = { open: context.batches.total.count + (context.epochs?.answers.size ?? 0), sealed: context.sealing?.pool.count ?? 0 };
     // E3: only more blocks end the pause of the sealed lane.
     const isPaused = isLanePaused(context.sealing, execution.final.height);
-    const isAvailable = isYoung || work.isAvailable(waiting) || (work.mayCarry && (isPaused || isBundleWaiting(context)));
+    const isAvailable =
+      isYoung || work.isAvailable(waiting) || (work.mayCarry && (isPaused || isBundleWaiting(context) || isFinalityOverdue(context)));
     if (isAvailable === this.#isWorkReported) return;
     this.#isWorkReported = isAvailable;
     context.feed({ type: "work", isAvailable });
     this.#drain();
   }
+}
+
+/** True if certified content is not final Δ after the highest QC; until then a timer is armed. Its view gets no CC if too many timed out
+ *  just before the QC, and only a descendant can then make it final. */
+function isFinalityOverdue(context: Context): boolean {
+  const { certifiedTip, work } = context.blocks;
+  if (certifiedTip === undefined || !work.hasUnfinalContent(certifiedTip.view)) return false;
+  const { overdueMs } = certifiedTip;
+  if (overdueMs > context.nowMs) armTimer(context, "overdue", Math.ceil(overdueMs - context.nowMs));
+  return overdueMs <= context.nowMs;
 }
 
 /** Maps link ids to validator indices, on chains where they differ. */
@@ -259,8 +270,8 @@ function acceptTimer(context: Context, input: Extract<ReplicaInput, { type: "tim
   else if (timer === "bodies") onBodiesTimer(context);
   else if (timer === "republish") republish(context);
   else if (timer === "opening") onOpeningTimer(context);
-  // The list timer only triggers a step; lists are sent at the end of every step.
-  else if (timer === "lists") return;
+  // These only trigger a step; lists are sent and work is reported at the end of every step.
+  else if (timer === "lists" || timer === "overdue") return;
   else context.feed({ type: "timer", timer });
 }
 
@@ -346,7 +357,8 @@ function castVote(context: Context, { ballot, isResend }: Extract<ConsensusEffec
 
 function onCertified(context: Context, effect: Extract<ConsensusEffect, { type: "certified" }>): void {
   context.outbox.effects.push(effect);
-  if (context.blocks.certifiedTip === undefined || effect.view > context.blocks.certifiedTip.view) context.blocks.certifiedTip = effect;
+  if (context.blocks.certifiedTip === undefined || effect.view > context.blocks.certifiedTip.view)
+    context.blocks.certifiedTip = { view: effect.view, blockHash: effect.blockHash, overdueMs: context.nowMs + context.consensus.deltaMs };
   if (effect.view >= context.blocks.tipView) {
     context.blocks.tipView = effect.view;
     context.blocks.work.setTip(effect.blockHash);

@@ -169,3 +169,21 @@ t.test("FF7: a block whose only vote came from a relayer that stays silent, is a
   }
   t.same([...new Set(asked(driver.effects))], [RELAY.peer, "peer 3"]);
 });
+
+t.test("FF12: keeps that overtake their fast vote, count when it comes; one of each validator waits, and no forged one", async (t) => {
+  const viewAfter = (send) => {
+    const driver = fastDriver();
+    for (const validator of [1, 2]) driver.vote(validator, KEEP_A, RELAY);
+    send(driver);
+    t.equal(driver.core.view, 1);
+    driver.vote(1, FAST_A);
+    return driver.core.view;
+  };
+  const forged = (driver) => ({ type: "vote", from: RELAY, vote: { ...driver.fixture.vote(2, KEEP_B), validator: 3 } });
+  const views = {
+    early: viewAfter((driver) => driver.vote(3, KEEP_A)),
+    second: viewAfter((driver) => [KEEP_B, KEEP_A].map((ballot) => driver.vote(3, ballot))),
+    afterForged: viewAfter((driver) => [driver.step(forged(driver)), driver.vote(3, KEEP_A, RELAY)]),
+  };
+  t.same(views, { early: 2, second: 1, afterForged: 2 });
+});

@@ -40,7 +40,8 @@ export interface Blocks {
   readonly fastCounts: FastCounts;
   readonly work: PendingWork;
   tipView: View;
-  certifiedTip: { readonly view: View; readonly blockHash: BlockHash } | undefined;
+  /** `overdueMs`: Δ after it was certified. */
+  certifiedTip: { readonly view: View; readonly blockHash: BlockHash; readonly overdueMs: number } | undefined;
   /** A quorum certified a state that differs from ours. */
   hasDiverged: boolean;
   /** FE3: what `dropUnderpriced` had seen when it last left nothing underpriced in the pools. */

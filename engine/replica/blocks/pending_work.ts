@@ -1,6 +1,6 @@
 /** Tells the pacemaker after every step whether there is anything to order. Another block is useful if it can carry a pending
- *  transaction, or if a failed view left content that is not final yet. Beyond the execution lag blocks are empty, so only the heartbeat
- *  makes them. A final block that waits to be opened is no work, since more blocks do not speed that up. */
+ *  transaction, or if content is not final after a failed view or Δ after its QC. Beyond the execution lag blocks are empty, so only the
+ *  heartbeat makes them. A final block that waits to be opened is no work, since more blocks do not speed that up. */
 
 import { type HashColumn, type HashWords, joinColumns } from "../../../types/collections/hash_column.ts";
 import { type BlockHash, Height, type TransactionHash, View } from "../../../types/ids.ts";
@@ -34,6 +34,8 @@ export interface PendingWork {
   readonly mayCarry: boolean;
   /** The last view that ended by a TC. */
   noteViewLost(view: View): void;
+  /** Whether a block up to this view has content that is not final. */
+  hasUnfinalContent(view: View): boolean;
   /** MK31: there is work until the tip names a state after this height. A node cannot know which state a header will name, and often
    *  keeps another one for proofs, so the first header that names this height may be of no use to it. */
   requestHeader(height: Height): void;
@@ -127,6 +129,11 @@ export function createPendingWork(sources: {
     return Math.max(tipHeight, heads.finalHeight) + 1 - heads.executedHeight;
   }
 
+  function hasUnfinalContent(view: View): boolean {
+    underWay ??= survey();
+    return underWay.contentView !== undefined && underWay.contentView <= view;
+  }
+
   function isHeaderAwaited(): boolean {
     if (requestedHeight === undefined) return false;
     const named = tip === undefined ? undefined : bodies.get(tip)?.proposal.header.executedHeight;
@@ -150,12 +157,10 @@ export function createPendingWork(sources: {
       if (behind > EXECUTION_LAG_MAX) return false;
       if (isHeaderAwaited()) return true;
       underWay ??= survey();
-      const { contentView, isEnding } = underWay;
       const isSealedWork = behind <= UNOPENED_BLOCKS_MAX && isMoreThanCarried(underWay, "sealed", sealed);
-      return (
-        isEnding || isSealedWork || isMoreThanCarried(underWay, "open", open) || (contentView !== undefined && contentView <= lostView)
-      );
+      return underWay.isEnding || isSealedWork || isMoreThanCarried(underWay, "open", open) || hasUnfinalContent(lostView);
     },
+    hasUnfinalContent,
     get mayCarry() {
       return lag() <= EXECUTION_LAG_MAX;
     },
