@@ -25,6 +25,7 @@ import { type Outcome, ReceiptColumn } from "../types/transactions/receipt_colum
 import type { TransactionCodeName } from "../types/transactions/result_codes.ts";
 import { FeeMeter } from "./fees/fee_meter.ts";
 import type { LedgerState } from "./ledger_state.ts";
+import { NONCE_WINDOW } from "./limits.ts";
 import { Dispatch } from "./modules/dispatch.ts";
 import { dueTransactionsOf } from "./modules/free_operations.ts";
 import { LongExecutor } from "./modules/long_executor.ts";
@@ -77,6 +78,7 @@ export class BlockExecutor {
     dispatch.queries.priceRises = () => meter.rises;
     dispatch.queries.gasCounter = () => gasCounterOf(meter.weights);
     dispatch.queries.spending = (transaction) => spendingOf(transaction, terms);
+    dispatch.queries.nonceWindow = () => NONCE_WINDOW;
     dispatch.queries.hidesSpending = (transaction) => hidesSpending(transaction, terms);
     dispatch.queries.dueTransactions = (holder) => dueTransactionsOf(runtime, state.options.chainId as ChainId, holder);
     dispatch.queries.missingModules = () => this.upgrades.missing;

@@ -284,6 +284,8 @@ export interface Queries {
   spending(transaction: ParsedTransaction): bigint;
   /** Whether an open transaction may take more than `spending` says, because only execution shows the amount (MK12). */
   hidesSpending(transaction: ParsedTransaction): boolean;
+  /** L3: once a sender has used nonce n, those up to n − this number fail without a fee. Infinity: no nonce makes another fail. */
+  nonceWindow(): number;
   /** FE3: a number that grows whenever a waiting offer may have ceased to cover the present prices. */
   priceRises(): number;
   /** FE13: the gas of an open transaction. Undefined while no operation has more gas than slots: a block's bytes then bound its gas. */
@@ -315,6 +317,7 @@ export const EMPTY_QUERIES: Queries = {
   fees: () => NO_FEES,
   spending: () => 0n,
   hidesSpending: () => false,
+  nonceWindow: () => Number.POSITIVE_INFINITY,
   priceRises: () => 0,
   gasCounter: () => undefined,
   bidder: () => undefined,

@@ -80,6 +80,13 @@ export class BatchPool {
     return [...this.#authors.values()].filter(({ count }) => count > 0).length;
   }
 
+  /** What waits of each other validator that has anything waiting. */
+  get waitingByPeer(): readonly Readonly<Waiting>[] {
+    const waiting: Waiting[] = [];
+    for (const [from, author] of this.#authors) if (from !== "self" && author.count > 0) waiting.push(author);
+    return waiting;
+  }
+
   get isOwnWaiting(): boolean {
     return (this.#authors.get("self")?.count ?? 0) > 0;
   }

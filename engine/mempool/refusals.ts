@@ -72,6 +72,13 @@ export const POOL_REFUSALS: Readonly<Record<PoolRefusalCode, Refusal>> = {
   },
 };
 
+/** M8. */
+export const TOO_MANY_DEFERRED: Refusal = {
+  ...POOL_REFUSALS.senderLimit,
+  advice:
+    "This sender has too many transactions that wait for its earlier ones, which may spend its balance, or for the gas of a block. Send the same bytes again when some of them are final, or use several accounts.",
+};
+
 /** A refusal that names the acceptable heights. `height` is the lowest one still to be ordered. */
 export function expiredAt(height: number): Refusal {
   const { code, canRetry } = POOL_REFUSALS.expired;

@@ -13,6 +13,8 @@ export type Pooled = ParsedTransaction | Row;
 export interface Selection extends Omit<SelectRequest, "isExcluded"> {
   /** True for a transaction that an unfinished ancestor block contains. It does not count against its author's part. */
   readonly isCarried: (pooled: Pooled) => boolean;
+  /** M7: true for one that waits behind a deferred transaction of its sender. It does not count against that part either. */
+  readonly isDeferred?: (pooled: Pooled) => boolean;
   /** Asked once at most for each transaction, in the order of the block. */
   readonly isWorthy: (pooled: Pooled) => boolean;
   /** FE6: transactions of the open pool that come first. They fit the block, and are neither carried nor expired. */
@@ -21,7 +23,7 @@ export interface Selection extends Omit<SelectRequest, "isExcluded"> {
 
 /** Nothing is removed. */
 export function selectOpen({ pool, batches }: { readonly pool: OpenPool; readonly batches: BatchPool }, selection: Selection): Pooled[] {
-  const { bytesMax, countMax, height, isCarried, isWorthy, urgent = [] } = selection;
+  const { bytesMax, countMax, height, isCarried, isDeferred, isWorthy, urgent = [] } = selection;
   const { rows } = batches;
   const parts = batches.waitingAuthorCount + (pool.count > 0 ? 1 : 0);
   const first = new Set<Pooled>(urgent);
@@ -33,7 +35,7 @@ export function selectOpen({ pool, batches }: { readonly pool: OpenPool; readonl
 
   /** `used` is what the transaction's author has had of its part; undefined once all have had theirs. */
   function consider(pooled: Pooled, used: Waiting | undefined): void {
-    if (isFull() || (first.size > 0 && first.has(pooled))) return;
+    if (isFull() || (first.size > 0 && first.has(pooled)) || isDeferred?.(pooled) === true) return;
     if (used !== undefined && (used.count * parts >= countMax || used.bytes * parts >= bytesMax)) return void passedOver.push(pooled);
     const isRow = typeof pooled === "number";
     if ((isRow ? rows.expiryOf(pooled) : pooled.expiryHeight) < height || isCarried(pooled)) return;

@@ -7,7 +7,7 @@ import { Height } from "../../types/ids.ts";
 import { claimsToBeFree } from "../../types/sealing/key_holder.ts";
 import { isPlain } from "../mempool/batch_rows.ts";
 import type { AddResult } from "../mempool/open_pool.ts";
-import { POOL_REFUSALS } from "../mempool/refusals.ts";
+import { POOL_REFUSALS, TOO_MANY_DEFERRED } from "../mempool/refusals.ts";
 import type { SealedAdmission } from "../mempool/sealed_pool.ts";
 import type { UrgentPart } from "../mempool/urgent_pool.ts";
 import { offerToBodies } from "./blocks/body_flow.ts";
@@ -22,7 +22,7 @@ import type { ReplicaInput } from "./interface.ts";
 import { findKeygenError, keepIfEarly, mayCountLater, refusalOfKeygen } from "./sealing/keygen_flow.ts";
 import { keepDropped, keepListed } from "./sealing/list_flow.ts";
 import { keyIdAt } from "./sealing/sealing.ts";
-import { claimsOf } from "./urgent_flow.ts";
+import { claimsOf, urgentRoomFor } from "./urgent_flow.ts";
 
 export function acceptTransactions(context: Context, { source, transactions }: Extract<ReplicaInput, { type: "transactions" }>): void {
   offerToBodies(context, transactions);
@@ -92,11 +92,20 @@ function addOpen(context: Context, transaction: ParsedTransaction, part: UrgentP
   // M5: a transaction without a sender offers nothing for which another would be evicted.
   const isFull = transaction.sender === "" && isPlain(transaction) && !batches.hasRoomFor(transaction.bytes);
   if (isFull) return { ok: false, refusal: pool.refusalOf(transaction) ?? POOL_REFUSALS.poolFull };
+  // A validator's batch has its own bound (D8), and its author's blocks will name what we refuse.
+  if (typeof part !== "number" && isOverDeferredShare(context, transaction)) return { ok: false, refusal: TOO_MANY_DEFERRED };
   const claims = claimsOf(context, transaction.bytes);
   const added =
     claims === undefined ? pool.add(transaction) : urgent.add({ transaction, part, sinceMs: nowMs }, claims, () => pool.add(transaction));
   batches.trim();
+  if (added.ok) context.backlog.noteArrival(transaction, { isOwn: part === "self" });
   return added;
+}
+
+/** M8. FE7 bounds the urgent ones, and the application the free ones (MK41). */
+function isOverDeferredShare(context: Context, transaction: ParsedTransaction): boolean {
+  if (!context.backlog.hasTooManyDeferred(transaction.sender)) return false;
+  return !claimsToBeFree(transaction) && urgentRoomFor(context, transaction) === undefined;
 }
 
 function addSealed(context: Context, transaction: ParsedTransaction): AddResult {
@@ -124,7 +133,7 @@ export function refusalOf(context: Context, transaction: ParsedTransaction): Ref
   if (early !== undefined) return early;
   if (transaction.keygen !== undefined)
     return mayCountLater(context, transaction.keygen) ? undefined : findKeygenError(context, transaction.keygen);
-  if (transaction.sealed === undefined) return undefined;
+  if (transaction.sealed === undefined) return isOverDeferredShare(context, transaction) ? TOO_MANY_DEFERRED : undefined;
   const admission = admissionOf(context);
   if (context.sealing === undefined || admission === undefined) return SEALING_OFF;
   return context.sealing.pool.refusalOf(transaction, admission);

@@ -24,7 +24,7 @@ export function acceptBatch(context: Context, input: BatchInput): void {
   const { source, transactions, hashes, attestedIn } = input;
   if (attestedIn !== undefined && !noteAttested(context, attestedIn)) return;
   const author = authorOf(context, input);
-  const left = author === undefined ? transactions.keys() : context.batches.add(author, offerOf(context, input), context.nowMs);
+  const left = author === undefined ? transactions.keys() : addRows(context, author, input);
   offerRowsToBodies(context, hashes);
   const refusals = new Map<number, Refusal>();
   for (const position of left) {
@@ -38,6 +38,19 @@ export function acceptBatch(context: Context, input: BatchInput): void {
   const accepted = refusals.size === 0 ? { transactions, hashes } : pickFrom(input, (position) => !refusals.has(position));
   context.outbox.effects.push({ type: "gossipTransactions", ...accepted });
   armTimer(context, "republish", context.config.republishMs);
+}
+
+/** Returns the positions that did not become rows, ascending. */
+function addRows(context: Context, author: BatchAuthor, input: BatchInput): readonly number[] {
+  const { rows } = context.batches;
+  const left = context.batches.add(author, offerOf(context, input), context.nowMs);
+  if (!rows.hasSenders) return left;
+  const isLeft = new Set(left);
+  for (const position of input.transactions.keys()) {
+    const row = rows.rowAt(input.hashes, position);
+    if (!isLeft.has(position) && rows.isWaiting(row)) context.backlog.noteArrival(row, { isOwn: false });
+  }
+  return left;
 }
 
 /** Undefined where there are no batches: at an observer, and for a peer outside the active set. */

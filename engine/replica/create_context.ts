@@ -13,6 +13,7 @@ import { BatchPool, type BatchPoolOptions } from "../mempool/batch_pool.ts";
 import { createOpenPool, type OpenPool } from "../mempool/open_pool.ts";
 import type { SealedPool } from "../mempool/sealed_pool.ts";
 import { UrgentPool } from "../mempool/urgent_pool.ts";
+import { Backlog } from "./backlog.ts";
 import type { Blocks } from "./blocks/blocks.ts";
 import { createBodies } from "./blocks/bodies.ts";
 import { createCatchUp } from "./blocks/catch_up_state.ts";
@@ -96,6 +97,7 @@ export function createContext(options: ReplicaOptions, feed: (input: ConsensusIn
     pool,
     batches,
     urgent,
+    backlog: new Backlog(() => context),
     blocks,
     sealing,
     builders,

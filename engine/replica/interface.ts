@@ -42,6 +42,7 @@ import type { SigningStop, StopChange } from "../../types/votes/signing_stop.ts"
 import type { ValidatorSetContext } from "../../types/votes/validator_set.ts";
 import type { Ballot, Certificate, SignedVote } from "../../types/votes/vote.ts";
 import type { CheckingContext } from "../mempool/shared_checks.ts";
+import type { OpenWaiting } from "../mempool/waiting.ts";
 import type { KeygenStatus, LiveSealingKey } from "../sealing/keygen/interface.ts";
 import type { OpeningStatus } from "../sealing/opening/interface.ts";
 
@@ -346,8 +347,8 @@ export interface Replica {
   readonly deltaMs: number;
   readonly checkingContext: CheckingContext;
   /** Open transactions that are held and not executed yet. */
-  readonly waiting: { readonly count: number; readonly bytes: number };
-  /** The same of sealed ones. */
+  readonly waiting: OpenWaiting;
+  /** Sealed transactions that are held and not executed yet. */
   readonly waitingSealed: { readonly count: number; readonly bytes: number };
   /** FE7: how many transactions have become urgent since the start. */
   readonly urgentTotal: number;

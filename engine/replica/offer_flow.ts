@@ -36,11 +36,11 @@ export function dropUnderpriced(context: Context): void {
   }
 }
 
-/** FE13: returns a function that takes a transaction's gas from that of one block, or returns false if too little is left. Undefined while
+/** FE13: returns a function that takes a transaction's gas from that of `blocks` blocks, or returns false if too little is left. Undefined while
  *  the bytes of a block bound its gas. */
-export function createGasBudget(gasOf: GasCounter | undefined): ((transaction: ParsedTransaction) => boolean) | undefined {
+export function createGasBudget(gasOf: GasCounter | undefined, blocks = 1): ((transaction: ParsedTransaction) => boolean) | undefined {
   if (gasOf === undefined) return undefined;
-  let left = BLOCK_GAS_MAX;
+  let left = blocks * BLOCK_GAS_MAX;
   return (transaction) => {
     const gas = transaction.sealed === undefined ? gasOf(transaction) : 0;
     if (gas > left) return false;

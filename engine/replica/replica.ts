@@ -45,6 +45,8 @@ class Machine implements Replica {
   readonly #context: Context;
   #isWorkReported = false;
   #isStarted = false;
+  /** Admission control asks for each transaction, and only a step changes the answer. */
+  #waiting: Replica["waiting"] | undefined;
 
   constructor(options: ReplicaOptions) {
     this.#context = createContext(options, (input) => this.#inputs.push(input));
@@ -52,6 +54,7 @@ class Machine implements Replica {
 
   step(input: ReplicaInput, { nowMs, wallMs }: Moment): Step {
     const context = this.#context;
+    this.#waiting = undefined;
     context.outbox = createOutbox();
     context.nowMs = nowMs;
     context.wallMs = wallMs;
@@ -77,7 +80,8 @@ class Machine implements Replica {
   }
 
   get waiting(): Replica["waiting"] {
-    return this.#context.batches.total;
+    this.#waiting ??= this.#context.backlog.waiting;
+    return this.#waiting;
   }
 
   get waitingSealed(): Replica["waitingSealed"] {

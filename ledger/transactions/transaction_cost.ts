@@ -103,8 +103,9 @@ export function hidesSpending({ bytes, sealed, keygen }: ParsedTransaction, term
 export function openHidesSpending(bytes: Uint8Array, start: number, end: number, { state, parameters }: CostTerms): boolean {
   const { tree, accounts } = state;
   if (hasFreeNonce(bytes, start)) return false;
+  const own = bytes.subarray(start, end);
   return tree.modules.some(({ api }) => {
-    const isCalled = callsModule(bytes.subarray(start, end), api.id);
+    const isCalled = callsModule(own, api.id);
     const slot = isCalled ? accounts.find(accountKey(moduleAccountOf(api.id), parameters.feeAsset)) : 0;
     return slot !== 0 && !isAmountZero(accounts.table.words(slot), recordOffset(slot) + ACCOUNT.debitsPosted);
   });

@@ -4,8 +4,10 @@
  *
  *  W1 it rejects when the backlog exceeds a time bound. W2 every rejection says how long to wait. W3 from half the bound on, it rejects
  *  clients with more than twice an equal share; beyond the bound it admits only transactions that offer much more than the others. W5
- *  while nothing becomes final it admits one more second of work, and then reports what finality waits for. */
+ *  while nothing becomes final it admits one more second of work, and then reports what finality waits for. W9 deferred
+ *  transactions are no backlog, and no peer counts for more than an equal share of the bound. */
 
+import type { OpenWaiting } from "../../engine/mempool/waiting.ts";
 import type { Refusal } from "../../types/application.ts";
 import type { BlockHeader } from "../../types/blocks/block.ts";
 import { type HashColumn, type HashedSequence, hashesOf } from "../../types/collections/hash_column.ts";
@@ -37,12 +39,14 @@ export interface AdmissionControlOptions {
   readonly lane: Lane;
   readonly limits: AdmissionLimits;
   /** The lane's transactions that are not executed yet, from clients and from peers. */
-  readonly waiting: () => { readonly count: number; readonly bytes: number };
+  readonly waiting: () => OpenWaiting;
   /** W8: how many transactions have become urgent so far. Left out: the lane always keeps its bound. */
   readonly urgentTotal?: (() => number) | undefined;
   /** FE11: the urgent transactions per second to keep capacity for. Left out or undefined: the lane may use all of it. */
   readonly expectedUrgentPerSecond?: (() => number | undefined) | undefined;
   readonly validatorCount: number;
+  /** W10: a proposer's share of the total weight. Left out: all have the same. */
+  readonly weightShareOf?: ((proposer: number) => number) | undefined;
   /** The message delay that consensus assumes. */
   readonly deltaMs: () => number;
   /** A diagnostic message; null if nothing is known to be wrong. */
@@ -71,7 +75,7 @@ export interface AdmissionControl {
 }
 
 export interface FinalWork {
-  readonly header: Pick<BlockHeader, "transactionCount" | "sealedCount" | "bodyBytes">;
+  readonly header: Pick<BlockHeader, "transactionCount" | "sealedCount" | "bodyBytes" | "proposer">;
   readonly receipts: HashedSequence<{ readonly hash: TransactionHash }>;
 }
 
@@ -97,6 +101,7 @@ const URGENT_PART = { min: 0.1, max: 0.5 } as const;
 const UNREAD_WORK = 64;
 const RETRY_MS_MIN = 10;
 const RETRY_MS_MAX = 1_000;
+const NOTHING = { count: 0, bytes: 0 };
 
 /** Work is counted in small transactions. Measurements show that a transaction costs far more than an extra operation in it. */
 export const workOf = ({ workUnitBytes }: AdmissionLimits, { count, bytes }: { readonly count: number; readonly bytes: number }): number =>
@@ -104,6 +109,25 @@ export const workOf = ({ workUnitBytes }: AdmissionLimits, { count, bytes }: { r
 
 function urgentPartOf(perSecond: number | undefined, { perMs }: { readonly perMs: number }): number {
   return perSecond === undefined ? 0 : Math.min(URGENT_PART.max, Math.max(URGENT_PART.min, perSecond / 1_000 / perMs));
+}
+
+/** W9: the work in the pools that counts as backlog, and our own clients' part of it. `clientWork` is all that they have waiting. */
+function backlogOf(
+  waiting: OpenWaiting,
+  { limits, clientWork, peerWorkMax }: { readonly limits: AdmissionLimits; readonly clientWork: number; readonly peerWorkMax: number },
+): { readonly all: number; readonly own: number } {
+  const { deferred = NOTHING, ownDeferred = NOTHING, peers } = waiting;
+  const ready = Math.max(0, workOf(limits, waiting) - workOf(limits, deferred));
+  // Transactions that left the pool unreported must not keep admission closed.
+  const own = Math.min(ready, Math.max(0, clientWork - workOf(limits, ownDeferred)));
+  if (peers === undefined) return { all: ready, own };
+  let [all, relayed] = [own, ready - own];
+  for (const peer of peers) {
+    const work = workOf(limits, peer);
+    all += Math.min(work, peerWorkMax);
+    relayed -= work;
+  }
+  return { all: Math.min(ready, all + Math.min(Math.max(0, relayed), peerWorkMax)), own };
 }
 
 export function createAdmissionControl(options: AdmissionControlOptions): AdmissionControl {
@@ -115,6 +139,7 @@ export function createAdmissionControl(options: AdmissionControlOptions): Admiss
     windowMs: limits.rateWindowMs,
     perSecondMin: limits.workPerSecondMin,
     blocksAveraged: limits.blocksAveraged,
+    weightShareOf: options.weightShareOf ?? (() => 1 / options.validatorCount),
   });
   const clients = createClientQueue(limits.waitingMax);
   /** Work that is admitted and not in the pool yet. */
@@ -130,9 +155,9 @@ export function createAdmissionControl(options: AdmissionControlOptions): Admiss
   /** W1: estimates the backlog in ms. We see other validators' admissions late, so under load each validator also keeps to its own share
    *  of the throughput, which is at least an equal share. */
   function waitMsAt(now: number): number {
-    const all = entering + workOf(limits, options.waiting());
-    // Transactions that left the pool unreported must not keep admission closed.
-    const own = Math.min(all, entering + clients.work);
+    const peerWorkMax = (waitMsMax * rate.perMs) / (options.validatorCount + 1);
+    const pooled = backlogOf(options.waiting(), { limits, clientWork: clients.work, peerWorkMax });
+    const [all, own] = [entering + pooled.all, entering + pooled.own];
     const part = Math.max(rate.ownPart, 1 / options.validatorCount);
     // W6: the pool lacks what waits for its seal check, and a faulty validator can fill it with transactions that are never ordered.
     if (lane === "sealed")
@@ -245,8 +270,10 @@ export function createAdmissionControl(options: AdmissionControlOptions): Admiss
         if (clients.clientCount > 0) ownWork += clients.removeAll(hashesOf(receipts));
       }
       // A stall says nothing about the chain's throughput.
+      // W10: of blocks that become final together, the last one was waited for.
+      const proposer = blocks.at(-1)?.header.proposer ?? 0;
       if (queuedSinceMs !== undefined && !isStill())
-        rate.note({ count: blocks.length, work, ownWork, ms: Math.max(1, now - queuedSinceMs) });
+        rate.note({ count: blocks.length, work, ownWork, proposer, ms: Math.max(1, now - queuedSinceMs) });
       progressMs = now;
       queuedSinceMs = waitMsAt(now) >= waitMsMax / 4 ? now : undefined;
     },

@@ -63,6 +63,11 @@ const openLimitsOf = ({ application }: Pick<Machine, "application">): AdmissionL
 
 const validatorCountOf = ({ epochs, validators }: Machine): number => (epochs?.machine.validators ?? validators).set.validators.length;
 
+function weightShareOf({ epochs, validators }: Machine, proposer: number): number {
+  const { set } = epochs?.machine.validators ?? validators;
+  return Number(set.validators[proposer]?.weight ?? 0) / set.validators.reduce((sum, { weight }) => sum + Number(weight), 0);
+}
+
 export function createNodeAdmissionControl(machine: Machine, network: Network): AdmissionControl {
   const { replica } = machine;
   const admissionControlOf = (
@@ -73,6 +78,7 @@ export function createNodeAdmissionControl(machine: Machine, network: Network): 
       get validatorCount() {
         return validatorCountOf(machine);
       },
+      weightShareOf: (proposer) => weightShareOf(machine, proposer),
       deltaMs: () => replica.deltaMs,
       whyNotFinal: () => whyNotFinalAt({ replica: replica.status, ...currentValidators(machine, network.peers) }),
       nowMs: () => performance.now(),

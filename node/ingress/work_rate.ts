@@ -1,6 +1,8 @@
 /** Estimates the chain's marginal throughput. A block takes a fixed time even when empty, plus time for its transactions, and only the
  *  second part is a reason to reject clients. It is measured only during a backlog, since an idle chain waits for its clients. The time
- *  is an argument. */
+ *  is an argument.
+ *
+ *  W10: proposers with less than a third of the weight cannot lower it, neither by slow blocks nor by quick empty ones. */
 
 export interface WorkRate {
   /** The work that adds one millisecond. */
@@ -19,6 +21,28 @@ export interface FinalBlocks {
   readonly ownWork: number;
   /** The time since the previous sample, or since the backlog began. */
   readonly ms: number;
+  /** The validator that this time is attributed to. */
+  readonly proposer: number;
+}
+
+export interface WorkRateOptions {
+  /** The length of the sliding window. */
+  readonly windowMs: number;
+  /** The initial estimate and its floor: admitting less would lower the measured rate, and admission could close for ever. */
+  readonly perSecondMin: number;
+  /** Times are averaged over about so many blocks, because two that become final close together say nothing about an empty one. */
+  readonly blocksAveraged: number;
+  /** A proposer's share of the total weight, from 0 to 1. */
+  readonly weightShareOf: (proposer: number) => number;
+}
+
+/** The samples of one proposer in the window, added up. */
+interface Turns {
+  readonly share: number;
+  count: number;
+  work: number;
+  ms: number;
+  shortestMs: number;
 }
 
 /** The estimated time of an empty block falls quickly towards shorter samples, and rises slowly otherwise. */
@@ -27,20 +51,14 @@ const RISE = 1 / 1_024;
 /** Caps the fixed part of the block time, which cannot be separated from the rest when all blocks are alike. */
 const EMPTY_PART_MAX = 0.7;
 
-/** `windowMs` is the length of the sliding window. `perSecondMin` is the initial estimate and its floor: admitting less would lower the
- *  measured rate, and admission could close for ever. Times are averaged over about `blocksAveraged` blocks, because two blocks that
- *  become final close together say nothing about the time of an empty one. */
-export function createWorkRate(options: {
-  readonly windowMs: number;
-  readonly perSecondMin: number;
-  readonly blocksAveraged: number;
-}): WorkRate {
+export function createWorkRate(options: WorkRateOptions): WorkRate {
   const { windowMs, perSecondMin, blocksAveraged } = options;
   const perMsMin = perSecondMin / 1_000;
   const samples: FinalBlocks[] = [];
   const sum = { count: 0, work: 0, ownWork: 0, ms: 0 };
   let recentMs: number | undefined;
   let emptyMs: number | undefined;
+  let perMs = perMsMin;
 
   function add({ count, work, ownWork, ms }: FinalBlocks, sign: 1 | -1): void {
     sum.count += sign * count;
@@ -51,9 +69,7 @@ export function createWorkRate(options: {
 
   return {
     get perMs() {
-      if (sum.ms === 0) return perMsMin;
-      const emptyPart = Math.min(EMPTY_PART_MAX, (sum.count * (emptyMs ?? 0)) / sum.ms);
-      return Math.max(perMsMin, sum.work / (sum.ms * (1 - emptyPart)));
+      return perMs;
     },
     get blockMs() {
       return sum.count === 0 ? 0 : sum.ms / sum.count;
@@ -62,15 +78,52 @@ export function createWorkRate(options: {
       return sum.work > 0 ? Math.max(0, sum.ownWork) / sum.work : 0;
     },
     note(blocks) {
-      const eachMs = blocks.ms / blocks.count;
-      recentMs = recentMs === undefined ? eachMs : recentMs + (eachMs - recentMs) / blocksAveraged;
-      emptyMs = emptyMs === undefined ? recentMs : emptyMs + (recentMs < emptyMs ? FALL : RISE) * (recentMs - emptyMs);
       samples.push(blocks);
       add(blocks, 1);
       for (let oldest = samples[0]; oldest !== undefined && sum.ms - oldest.ms >= windowMs; oldest = samples[0]) {
         samples.shift();
         add(oldest, -1);
       }
+      const proposers = turnsOf(samples, options);
+      const eachMs = Math.max(blocks.ms / blocks.count, -reachedByAThird(proposers, ({ shortestMs }) => -shortestMs));
+      recentMs = recentMs === undefined ? eachMs : recentMs + (eachMs - recentMs) / blocksAveraged;
+      emptyMs = emptyMs === undefined ? recentMs : emptyMs + (recentMs < emptyMs ? FALL : RISE) * (recentMs - emptyMs);
+      const ms = countedMsOf(proposers);
+      const emptyPart = Math.min(EMPTY_PART_MAX, (sum.count * emptyMs) / ms);
+      perMs = Math.max(perMsMin, sum.work / (ms * (1 - emptyPart)));
     },
   };
+}
+
+function turnsOf(samples: readonly FinalBlocks[], { weightShareOf }: WorkRateOptions): readonly Turns[] {
+  const byProposer = new Map<number, Turns>();
+  for (const { proposer, count, work, ms } of samples) {
+    const turns = byProposer.get(proposer) ?? { share: weightShareOf(proposer), count: 0, work: 0, ms: 0, shortestMs: ms };
+    byProposer.set(proposer, turns);
+    turns.count += count;
+    turns.work += work;
+    turns.ms += ms;
+    turns.shortestMs = Math.min(turns.shortestMs, ms / count);
+  }
+  return [...byProposer.values()];
+}
+
+/** W10: a proposer's blocks count for no more time than others need for as many blocks or for as much work, whichever is longer. */
+function countedMsOf(proposers: readonly Turns[]): number {
+  const blockMs = reachedByAThird(proposers, ({ ms, count }) => ms / count);
+  const workMs = reachedByAThird(proposers, ({ ms, work }) => ms / Math.max(1, work));
+  return proposers.reduce((sum, { count, work, ms }) => sum + Math.min(ms, Math.max(count * blockMs, work * workMs)), 0);
+}
+
+/** The largest value that proposers with more than a third of the weight reach. A window may hold too few of them, and then more than
+ *  half of the weight in it is enough. */
+function reachedByAThird(proposers: readonly Turns[], measure: (turns: Turns) => number): number {
+  const needed = Math.min(1 / 3, proposers.reduce((sum, { share }) => sum + share, 0) / 2);
+  let [value, reached] = [0, 0];
+  for (const turns of proposers.toSorted((left, right) => measure(right) - measure(left))) {
+    value = measure(turns);
+    reached += turns.share;
+    if (reached > needed) break;
+  }
+  return value;
 }

@@ -272,6 +272,7 @@ function afterExecution(context: Context, executed: readonly ExecutedBlock[]): v
   context.batches.collect();
   context.urgent.recheck(({ bytes }) => claimsOf(context, bytes) !== undefined);
   dropUnderpriced(context);
+  context.backlog.noteExecuted();
   afterSealedExecution(context, executed);
   advanceReadinessProofs(context);
   recountWork(context);

@@ -11,6 +11,8 @@ export const REPUBLISH_BYTES_MAX = 256 * 1024;
 export interface Republisher {
   /** A client's transaction was published now. */
   note(hash: TransactionHash, nowMs: MonotonicMs): void;
+  /** Whether one of our clients has sent it. */
+  has(hash: TransactionHash): boolean;
   /** True while any transaction is tracked; one that left the pool counts until it is due. */
   readonly isWaiting: boolean;
   /** What is due and still pooled; each is due again an interval later. */
@@ -30,6 +32,7 @@ export function createRepublisher(options: {
     note(hash, nowMs) {
       if (published.size < countMax) published.set(hash, nowMs);
     },
+    has: (hash) => published.has(hash),
     get isWaiting() {
       return published.size > 0;
     },

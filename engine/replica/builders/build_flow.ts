@@ -234,6 +234,7 @@ function selectTransactions(
     countMax,
     height: effect.height,
     isCarried: (pooled) => (typeof pooled === "number" ? carried.hasAt(rows.hashes, pooled) : carried.has(pooled.hash)),
+    isDeferred: (pooled) => solvency.isDeferred(typeof pooled === "number" ? rows.senderOf(pooled) : pooled.sender),
     isWorthy,
   });
   for (const { pooled, refusal } of dropped) drop(context, pooled, refusal);

@@ -4,7 +4,7 @@
 
 import type { Application, CheckResult, OfferRule, ParsedTransaction, Refusal } from "../../../types/application.ts";
 import type { BlockHash } from "../../../types/ids.ts";
-import { claimsToBeFree } from "../../../types/sealing/key_holder.ts";
+import { claimsToBeFree, FREE_NONCE_MIN } from "../../../types/sealing/key_holder.ts";
 import type { CheckPayable, PoolFees } from "../../mempool/open_pool.ts";
 import { POOL_REFUSALS } from "../../mempool/refusals.ts";
 import type { SealedPool } from "../../mempool/sealed_pool.ts";
@@ -100,10 +100,15 @@ export function leavePools(context: Context, transactions: readonly ParsedTransa
 /** Tracks what each sender will have spent before a new block's open transaction runs, in unexecuted blocks and earlier in this one.
  *  Otherwise a sender could transfer away the funds for its later fees. */
 export interface Solvency {
-  /** pays: affordable by the executed state, and counted from now on. later: affordable only without the sender's earlier transactions.
+  /** pays: affordable by the executed state, and counted from now on. later: affordable only without the sender's earlier transactions,
+   *  or their nonces leave its own below the window (L3), so that it would fail and pay nothing.
    *  unclear: the sender has unknown spending ahead of it and already has a transaction in this block. Unknown spending thus costs at most
    *  one unpaid transaction per sender. */
   check(transaction: ParsedTransaction): "pays" | "later" | "unclear" | Refusal;
+  /** Whether `check` has said later or unclear of this sender. What it has behind that transaction need not be asked about. */
+  isDeferred(sender: string): boolean;
+  /** A sealed transaction of this sender may run first. */
+  noteSealed(sender: string): void;
 }
 
 export function createSolvency(
@@ -117,6 +122,9 @@ export function createSolvency(
   /** The senders with unknown spending: that of a sealed transaction shows when it opens, and that of a module's operation when it runs. */
   const opaqueSenders = new Set<string>();
   const placed = new Set<string>();
+  const deferredSenders = new Set<string>();
+  const highestNonces = new Map<string, number>();
+  const nonceWindow = application.query("nonceWindow");
   let isAllRead = true;
 
   function put(transaction: ParsedTransaction): void {
@@ -134,10 +142,17 @@ export function createSolvency(
     if (waiting === undefined) return sum;
     for (const each of waiting) sum += application.query("fees", each).fee + application.query("spending", each);
     if (waiting.some((each) => application.query("hidesSpending", each))) opaqueSenders.add(sender);
+    for (const { nonce } of waiting)
+      if (nonce < FREE_NONCE_MIN && nonce > (highestNonces.get(sender) ?? 0)) highestNonces.set(sender, nonce);
     if (sum > PROMISED_MAX) sum = PROMISED_MAX;
     spent.set(sender, sum);
     ahead.delete(sender);
     return sum;
+  }
+
+  function defer<Verdict extends "later" | "unclear">(sender: string, verdict: Verdict): Verdict {
+    deferredSenders.add(sender);
+    return verdict;
   }
 
   for (const transaction of block.lane) put(transaction);
@@ -155,11 +170,14 @@ export function createSolvency(
       const before = spentBy(sender);
       const rule = offerRuleOf(context.urgent, transaction);
       const checked = application.check(transaction, before, rule);
-      if (!checked.ok) return before > 0n && application.check(transaction, 0n, rule).ok ? "later" : checked.refusal;
-      if (placed.has(sender) && (!isAllRead || opaqueSenders.has(sender))) return "unclear";
+      if (!checked.ok) return before > 0n && application.check(transaction, 0n, rule).ok ? defer(sender, "later") : checked.refusal;
+      if (transaction.nonce + nonceWindow <= (highestNonces.get(sender) ?? 0)) return defer(sender, "later");
+      if (placed.has(sender) && (!isAllRead || opaqueSenders.has(sender))) return defer(sender, "unclear");
       if (sender !== "") placed.add(sender);
       put(transaction);
       return "pays";
     },
+    isDeferred: (sender) => deferredSenders.size > 0 && deferredSenders.has(sender),
+    noteSealed: (sender) => void opaqueSenders.add(sender),
   };
 }

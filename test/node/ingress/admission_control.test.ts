@@ -99,7 +99,12 @@ t.test(
   "W1, W2: two blocks that become final close together do not halve the estimated rate, and a client waits half a block",
   async (t) => {
     const rateAfter = (times: readonly number[]) => {
-      const rate = createWorkRate({ windowMs: 2_000, perSecondMin: 1, blocksAveraged: PAYLOAD_ADMISSION_LIMITS.blocksAveraged });
+      const rate = createWorkRate({
+        windowMs: 2_000,
+        perSecondMin: 1,
+        blocksAveraged: PAYLOAD_ADMISSION_LIMITS.blocksAveraged,
+        weightShareOf: () => 1,
+      });
       for (let round = 0; round < 20; round++) for (const ms of times) rate.note({ count: 1, work: 1_000, ownWork: 0, ms });
       return rate.perMs;
     };

@@ -1,0 +1,13 @@
+/** What waits in the pools, as admission control needs to know it (W1). */
+
+import type { Waiting } from "./batch_rows.ts";
+
+/** `count` and `bytes` are those of all open transactions that are held and not executed yet. */
+export interface OpenWaiting extends Readonly<Waiting> {
+  /** M7: those of them that the next blocks cannot take. */
+  readonly deferred?: Readonly<Waiting> | undefined;
+  /** Those of the deferred ones that our own clients sent. */
+  readonly ownDeferred?: Readonly<Waiting> | undefined;
+  /** W9: each other validator's batches, without what is deferred. Undefined at a node that cannot tell its peers' transactions apart. */
+  readonly peers?: readonly Readonly<Waiting>[] | undefined;
+}
