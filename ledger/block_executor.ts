@@ -17,8 +17,9 @@ import { concatBytes, toHex } from "../types/bytes.ts";
 import { type HashColumn, hashesOf } from "../types/collections/hash_column.ts";
 import { fixedPrices } from "../types/fees/prices.ts";
 import type { ChainParameters } from "../types/genesis.ts";
-import type { AccountId, ChainId, StateRoot } from "../types/ids.ts";
+import type { AccountId, StateRoot } from "../types/ids.ts";
 import { EVENTS_DEPTH, RECEIPTS_DEPTH } from "../types/markets/market_proof.ts";
+import { changesOf } from "../types/revisions.ts";
 import type { OpenResult } from "../types/sealing/sealing.ts";
 import type { Span } from "../types/transactions/plain.ts";
 import { type Outcome, ReceiptColumn } from "../types/transactions/receipt_column.ts";
@@ -40,6 +41,7 @@ import { applyFailures } from "./transactions/routing.ts";
 import { type CostTerms, feesOf, gasCounterOf, hidesSpending, spendingOf } from "./transactions/transaction_cost.ts";
 import { NOT_RUN, TransactionExecutor } from "./transactions/transaction_executor.ts";
 import { TransactionReader } from "./transactions/transaction_reader.ts";
+import { revisionAt } from "./upgrades/revision_step.ts";
 import { Upgrades } from "./upgrades/upgrades.ts";
 
 const NO_BYTES = new Uint8Array(0);
@@ -80,9 +82,10 @@ export class BlockExecutor {
     dispatch.queries.spending = (transaction) => spendingOf(transaction, terms);
     dispatch.queries.nonceWindow = () => NONCE_WINDOW;
     dispatch.queries.hidesSpending = (transaction) => hidesSpending(transaction, terms);
-    dispatch.queries.dueTransactions = (holder) => dueTransactionsOf(runtime, state.options.chainId as ChainId, holder);
+    dispatch.queries.dueTransactions = (holder) => dueTransactionsOf(runtime, state.meta.chainId, holder);
     dispatch.queries.missingModules = () => this.upgrades.missing;
     dispatch.queries.fastFromHeight = () => state.tree.fastFromHeight;
+    dispatch.queries.changesAt = (height) => changesOf(revisionAt(state.tree.step, height));
     dispatch.queries.dryRun = (simulation) => runtime.proofs.unverified(() => this.#groups.simulate(simulation));
     dispatch.queries.isAwaitingProofs = (block) => runtime.hasProofs && runtime.proofs.isOffThread && this.#isAwaitingProofs(block);
   }

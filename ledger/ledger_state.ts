@@ -6,6 +6,7 @@ import { assert } from "../types/assert.ts";
 import type { Genesis } from "../types/genesis.ts";
 import type { ModuleApi } from "../types/modules/declaration.ts";
 import { FIELD_DEPTHS } from "../types/modules/legacy.ts";
+import type { Changes } from "../types/revisions.ts";
 import type { ShardThreads } from "../types/shards/port.ts";
 import { AccountStore, type AccountTerms } from "./bank/account_store.ts";
 import { addAmount, isAmountZero, subtractAmount } from "./bank/amounts.ts";
@@ -69,7 +70,8 @@ export class LedgerState implements KernelState {
   readonly hasher: PairHasher;
   /** Returns the parent of two nodes. */
   readonly hashPair: HashPair = (left, right) => this.batch.hashPair(left, right);
-  readonly options: StateOptions;
+  /** E16: the chain id stands only in `meta`, where a successor chain replaces it. */
+  readonly options: Omit<StateOptions, "chainId">;
   /** What upgrade plans have created (MK15). */
   readonly tree: ModuleTree;
   /** The released root has a table in this field on every chain. This empty one stands there if no module of the list claims the field. */
@@ -80,7 +82,7 @@ export class LedgerState implements KernelState {
   /** L1: by asset slot, debits − credits over what changed, mod 2^128, posted and pending. All zero between blocks. */
   #sums = new Uint32Array(64 * SUM_WORDS);
 
-  constructor(options: StateOptions) {
+  constructor({ chainId, ...options }: StateOptions) {
     const { undo, limits } = { undo: this.undo, limits: options.limits };
     const batch = new HashBatch(options.hasher);
     const seed = options.indexSeed;
@@ -89,7 +91,7 @@ export class LedgerState implements KernelState {
     this.hasher = options.hasher;
     this.options = options;
     this.limits = limits;
-    this.meta = new MetaRecord(undo, options.chainId);
+    this.meta = new MetaRecord(undo, chainId);
     this.accounts = new AccountStore({ batch, undo, seed });
     this.nonces = new NonceStore({ batch, undo, seed });
     this.pendings = new PendingStore({ batch, undo, seed, limits, meta: this.meta });
@@ -104,6 +106,14 @@ export class LedgerState implements KernelState {
   get tables(): readonly RecordTable[] {
     const own = [this.accounts, this.nonces, this.pendings, this.assets].map(({ table }) => table);
     return [...own, ...(this.storeIn("builders")?.tables ?? this.#unclaimed), ...(this.storeIn("markets")?.tables ?? [])];
+  }
+
+  get revision(): number {
+    return this.tree.step.revision;
+  }
+
+  get changes(): Changes {
+    return this.tree.changes;
   }
 
   /** The open modules, in the order of the module list. */

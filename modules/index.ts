@@ -22,6 +22,7 @@ import { options } from "./options/api.ts";
 import { oracles } from "./oracles/api.ts";
 import { programs } from "./programs/api.ts";
 import { rent } from "./rent/api.ts";
+import { revision } from "./revision/api.ts";
 import { rollups } from "./rollups/api.ts";
 import { settlement } from "./settlement/api.ts";
 import { shards } from "./shards/api.ts";
@@ -214,4 +215,5 @@ export const MODULES: readonly ModuleEntry[] = [
     sim: () => import("./hidden/sim/index.ts"),
   },
   { api: fastFinality, state: () => import("./fast_finality/state/index.ts") },
+  { api: revision, state: () => import("./revision/state/index.ts") },
 ];

@@ -22,6 +22,7 @@ import { describeScenario } from "../simulator/scenario/describe.ts";
 import { expandEpochSeed, expandSeed } from "../simulator/scenario/expand.ts";
 import { seedWithFastFinality, withFastFinality } from "../simulator/scenario/finality.ts";
 import { findScenario } from "../simulator/scenario/library.ts";
+import { seedWithRevision } from "../simulator/scenario/revision.ts";
 import { writeScenario } from "../simulator/scenario/write.ts";
 import { shrink } from "../simulator/shrink.ts";
 import { describeSpeed } from "../simulator/speed/comparison.ts";
@@ -98,7 +99,7 @@ function* casesOf(options: SimulateOptions, startedMs: number): Generator<SweepC
   const endMs = options.lastsMs === undefined ? undefined : startedMs + options.lastsMs;
   for (let seed = options.first; endMs === undefined ? seed <= options.last : performance.now() < endMs; seed++) {
     const scenario = seedWithChosen(options.epochs ? expandEpochSeed(seed) : expandSeed(seed), options);
-    yield { name: scenario.name, seed, scenario: isFast ? seedWithFastFinality(scenario) : scenario };
+    yield { name: scenario.name, seed, scenario: seedWithRevision(isFast ? seedWithFastFinality(scenario) : scenario, options.modules) };
   }
 }
 

@@ -6,6 +6,7 @@
 
 import type { AccountId, ChainId } from "../../types/ids.ts";
 import type { Fields, ModuleApi, Values } from "../../types/modules/declaration.ts";
+import type { Changes } from "../../types/revisions.ts";
 import type { KeySharing } from "../../types/sealing/key_holder.ts";
 import type { VerifyEd25519 } from "../../types/suites.ts";
 import type { ValidatorSetContext } from "../../types/votes/validator_set.ts";
@@ -162,6 +163,8 @@ export interface ModuleContext<A extends ModuleApi = ModuleApi> {
   readonly block: BlockInfo;
   readonly sender: Sender;
   readonly chainId: ChainId;
+  /** RV2: the changes of the chain's revision. Every plan builds all handlers anew, so a module may keep them. */
+  readonly changes: Changes;
   /** MK28: the result of the running operation's hook `verify`. It may take milliseconds, so ask after the cheap checks. */
   readonly isVerified: () => boolean;
   /** Verifies a signature with the ledger's suite. It costs no work, so verify at most one for each slot that the operation has (UP4). */

@@ -1,5 +1,6 @@
 /** The part of the ledger's state that a module with a legacy placement may use (L28). */
 
+import type { Changes } from "../../types/revisions.ts";
 import type { AccountStore, AccountTerms } from "../bank/account_store.ts";
 import type { AssetStore } from "../bank/asset_store.ts";
 import type { FieldRoots, HashPair } from "../proofs/state_root.ts";
@@ -14,6 +15,9 @@ export interface KernelState {
   readonly assets: AssetStore;
   readonly nonces: NonceStore;
   readonly meta: MetaRecord;
+  /** RV2: a plan raises it without opening the module again, so read it at each use. */
+  readonly revision: number;
+  readonly changes: Changes;
   readonly isAccountTableFull: boolean;
   /** The caller has checked that the asset exists and the account does not. */
   openAccount(key: Uint32Array, terms: Partial<AccountTerms> & { readonly isIssuer: boolean }): number;

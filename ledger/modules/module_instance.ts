@@ -2,7 +2,7 @@
 
 import { verifyEd25519 } from "../../crypto/ed25519_noble.ts";
 import { assert } from "../../types/assert.ts";
-import type { AccountId, ChainId } from "../../types/ids.ts";
+import type { AccountId } from "../../types/ids.ts";
 import type { ModuleApi, Values } from "../../types/modules/declaration.ts";
 import type { KeyHolder } from "../../types/sealing/key_holder.ts";
 import type { Movement } from "../bank/movement_journal.ts";
@@ -159,7 +159,8 @@ function contextOf(stored: StoredModule, environment: Environment): ModuleContex
     // Without a prototype, a handler cannot return "toString" as an error.
     codes: Object.setPrototypeOf({ ...BANK_CODES, ...errors, ok: 0 }, null) as ModuleContext["codes"],
     block,
-    chainId: state.options.chainId as ChainId,
+    chainId: state.meta.chainId,
+    changes: state.tree.changes,
     isVerified: environment.isVerified,
     isProven: environment.isProven,
     keySharing: environment.keySharing,

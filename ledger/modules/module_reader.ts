@@ -51,8 +51,11 @@ export function createModulesReader(current: () => Parts): ModulesReader {
         signers: upgrades.validators.map(({ ed25519PublicKey, weight }) => ({ publicKey: ed25519PublicKey, weight })),
       };
     },
+    get revision() {
+      return current().state.tree.step.revision;
+    },
     checkPlan: (signed) => current().upgrades.validate(signed, current().state.meta.height + 1),
-    findPlacementError: (planned) => findPlacementError(planned, current().state),
+    findPlacementError: (planned, height) => findPlacementError(planned, height, current().state),
   };
 }
 

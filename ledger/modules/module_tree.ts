@@ -3,14 +3,17 @@
 
 import { sha256 } from "../../crypto/hashes.ts";
 import { isFastFinality } from "../../crypto/planned_finality.ts";
+import { revisionOfEntry } from "../../crypto/planned_revision.ts";
 import { bytesEqual, concatBytes } from "../../types/bytes.ts";
 import { Height } from "../../types/ids.ts";
 import type { ModuleApi } from "../../types/modules/declaration.ts";
+import { type Changes, changesOf } from "../../types/revisions.ts";
 import { Archive, type ArchiveOptions } from "../tables/archive.ts";
 import { HistoryList } from "../tables/merkle_list.ts";
 import type { ListedTable } from "../tables/table_listing.ts";
 import type { TableSize } from "../tables/table_sizes.ts";
 import type { Undoable, UndoLog } from "../tables/undo_log.ts";
+import { NO_REVISION, type RevisionStep } from "../upgrades/revision_step.ts";
 import { NO_UPGRADES, type UpgradeRecord, upgradeRecordCodec } from "../upgrades/upgrade_record.ts";
 import { EntryStore, type EntryStoreOptions } from "./entry_store.ts";
 import { type ModuleSettings, modulesTreeOf, type SparseTree, settingsLeafOf } from "./module_root.ts";
@@ -30,8 +33,8 @@ export interface TreeOptions extends EntryStoreOptions, ArchiveOptions {
 }
 
 export class ModuleTree implements Undoable {
-  /** Ascending by id. */
-  modules: readonly StoredModule[] = [];
+  #modules: readonly StoredModule[] = [];
+  #step = NO_REVISION;
   readonly #options: TreeOptions;
   readonly #undo: UndoLog;
   #record: UpgradeRecord | undefined;
@@ -44,6 +47,32 @@ export class ModuleTree implements Undoable {
   constructor(options: TreeOptions) {
     this.#options = options;
     this.#undo = options.undo;
+  }
+
+  /** Ascending by id. */
+  get modules(): readonly StoredModule[] {
+    return this.#modules;
+  }
+
+  set modules(modules: readonly StoredModule[]) {
+    this.#modules = modules;
+    this.takeRevisionOf(modules);
+  }
+
+  /** RV1: that of `modules`, and while a plan's modules start, already that of the plan. */
+  get step(): RevisionStep {
+    return this.#step;
+  }
+
+  /** RV2. */
+  get changes(): Changes {
+    return changesOf(this.#step.revision);
+  }
+
+  /** RV2: for modules that are about to replace the present ones. It lasts until `modules` is set. */
+  takeRevisionOf(modules: readonly ModuleSettings[]): void {
+    const steps = modules.map(({ planned, fromHeight }) => ({ revision: revisionOfEntry(planned), fromHeight }));
+    this.#step = steps.find(({ revision }) => revision > 0) ?? NO_REVISION;
   }
 
   /** Undefined until the first plan (MK3). */

@@ -15,10 +15,12 @@ export interface ModulesReader {
   /** The legacy modules that genesis or the configuration has activated, in list order. */
   readonly configured: readonly Pick<ActiveModule, "api" | "fromHeight">[];
   readonly upgrades: UpgradeStatus;
+  /** RV1. */
+  readonly revision: number;
   /** What submitting the plan in the next block would return. Until the first plan is accepted a receipt says only `unknownKind`. */
   checkPlan(signed: SignedPlan): "ok" | PlanCodeName;
-  /** UP9: why a plan that names this module would be dropped in the next block, whatever its handlers do. The node must have the module. */
-  findPlacementError(planned: PlannedModule): string | undefined;
+  /** UP9: why a plan that names this module would be dropped at this height, whatever its handlers do. The node must have the module. */
+  findPlacementError(planned: PlannedModule, height: number): string | undefined;
 }
 
 export interface ActiveModule {

@@ -1,8 +1,9 @@
 /** The record beside the tables: the chain id, height and time of the state, and the ends of the queue of resolved pending transfers. It
  *  is part of the root, so different chains and heights never share a root. */
 
+import type { ChainId } from "../../types/ids.ts";
 import { readInteger, writeInteger } from "../bank/amounts.ts";
-import { idWords, META, RECORD_WORDS } from "./record_layout.ts";
+import { idText, idWords, META, RECORD_WORDS } from "./record_layout.ts";
 import type { Undoable, UndoLog } from "./undo_log.ts";
 
 export class MetaRecord implements Undoable {
@@ -12,6 +13,10 @@ export class MetaRecord implements Undoable {
   constructor(undo: UndoLog, chainId: string) {
     this.#undo = undo;
     this.words.set(idWords(chainId), META.chainId);
+  }
+
+  get chainId(): ChainId {
+    return idText<ChainId>(this.words, META.chainId);
   }
 
   get height(): number {

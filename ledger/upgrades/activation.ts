@@ -1,7 +1,9 @@
 /** UP6, UP9, UP11: applies a plan whole or not at all, and builds the handlers of the active modules. */
 
 import { isFastFinality } from "../../crypto/planned_finality.ts";
+import { revisionOfEntry } from "../../crypto/planned_revision.ts";
 import { assert } from "../../types/assert.ts";
+import { revision } from "../../types/modules/revision.ts";
 import type { PlannedModule, UpgradePlan } from "../../types/modules/upgrade_plan.ts";
 import { findGenesisError, genesisAdviceOf, openFeeAssetAccounts } from "../genesis_state.ts";
 import type { LedgerState } from "../ledger_state.ts";
@@ -11,12 +13,13 @@ import type { Migration, ModuleState } from "../modules/interface.ts";
 import { kernelAccessOf } from "../modules/kernel_access.ts";
 import { instantiate, type ModuleInstance } from "../modules/module_instance.ts";
 import { tableReaderOf } from "../modules/module_table.ts";
-import type { StoredModule } from "../modules/module_tree.ts";
+import type { ModuleTree, StoredModule } from "../modules/module_tree.ts";
 import { remoteAccessOf } from "../modules/remote_access.ts";
 import type { ModuleRuntime } from "../modules/runtime.ts";
 import { watchAccessOf } from "../modules/watch_access.ts";
 import { findKnown } from "./known_modules.ts";
 import { canFollow } from "./plan_acceptance.ts";
+import { findStepError } from "./revision_step.ts";
 
 export interface ActivationParts {
   readonly state: LedgerState;
@@ -36,19 +39,18 @@ export function startModules(parts: ActivationParts): void {
 export function applyPlan(plan: UpgradePlan, parts: ActivationParts): boolean {
   const { state, runtime, dispatch } = parts;
   const { tree, undo } = state;
-  const error = plan.modules.map((planned) => findPlacementError(planned, state)).find((each) => each !== undefined);
-  // FF15: a repeated entry keeps its height.
-  const heightOf = (planned: PlannedModule): number => (isFastFinality(planned) ? tree.fastFromHeight : undefined) ?? plan.height;
+  const error = plan.modules.map((planned) => findPlacementError(planned, plan.height, state)).find((each) => each !== undefined);
+  const heightOf = (planned: PlannedModule): number => keptHeightOf(planned, tree) ?? plan.height;
   const created = plan.modules.map((planned) => tree.create(knownOf(planned, state).api, { planned, fromHeight: heightOf(planned) }));
   const modules = replaced(tree.modules, created);
   // UP11: declared modules of the same plan may need the service of a later version, so that starts first.
   const early = error === undefined ? created.filter(({ api }) => api.legacy !== undefined && api.version > 1) : [];
   const forgetEarly = state.markModules();
   undo.open();
-  if (early.length > 0) {
-    tree.modules = replaced(tree.modules, early);
-    startLegacy(early, plan.height, parts);
-  }
+  tree.modules = replaced(tree.modules, early);
+  // RV2: `forgetEarly` takes it back.
+  tree.takeRevisionOf(modules);
+  if (early.length > 0) startLegacy(early, plan.height, parts);
   const instances = error === undefined ? instancesOf(modules, parts) : undefined;
   if (instances === undefined) {
     undo.rollBack();
@@ -66,6 +68,12 @@ export function applyPlan(plan: UpgradePlan, parts: ActivationParts): boolean {
   if (modules.length > 0) state.startHistory();
   startLegacy(created, plan.height, parts);
   return true;
+}
+
+/** FF15, RV4: a repeated entry of these two modules keeps its height, since voters ask for it. */
+function keptHeightOf(planned: PlannedModule, { fastFromHeight, step }: ModuleTree): number | undefined {
+  if (isFastFinality(planned)) return fastFromHeight;
+  return step.revision > 0 && revisionOfEntry(planned) === step.revision ? step.fromHeight : undefined;
 }
 
 const namesOf = (modules: readonly StoredModule[]): readonly string[] => modules.map(({ api }) => api.name);
@@ -90,8 +98,11 @@ function knownOf(planned: PlannedModule, state: LedgerState): ModuleState {
   return known;
 }
 
-/** Why the module cannot take its place in the state, whatever its handlers do. */
-export function findPlacementError(planned: PlannedModule, state: LedgerState): string | undefined {
+/** Why the module cannot take its place in the state at this height, whatever its handlers do. */
+export function findPlacementError(planned: PlannedModule, height: number, state: LedgerState): string | undefined {
+  const stepError =
+    planned.id === revision.id && findStepError(state.tree.step, { revision: revisionOfEntry(planned), fromHeight: height });
+  if (typeof stepError === "string") return stepError;
   const { api, legacy } = knownOf(planned, state);
   const { genesis: first, modules } = state.options;
   const active = state.tree.moduleOf(api.id)?.planned;

@@ -4,13 +4,11 @@
 import { verifyEd25519 } from "../../crypto/ed25519_noble.ts";
 import type { ExecutableBlock } from "../../types/application.ts";
 import { assert } from "../../types/assert.ts";
-import type { ChainId } from "../../types/ids.ts";
 import { type MissingModules, MissingModulesError } from "../../types/modules/missing_modules.ts";
 import type { PlanCodeName } from "../../types/modules/result_codes.ts";
 import type { SignedPlan, UpgradePlan } from "../../types/modules/upgrade_plan.ts";
 import type { LedgerState } from "../ledger_state.ts";
 import type { ModuleRuntime } from "../modules/runtime.ts";
-import { idText, META } from "../tables/record_layout.ts";
 import { type ActivationParts, applyPlan, startModules } from "./activation.ts";
 import { missingModulesOf } from "./known_modules.ts";
 import { type PlanTerms, validatePlan } from "./plan_acceptance.ts";
@@ -50,9 +48,8 @@ export class Upgrades {
   /** Would the block at this height accept the plan? */
   validate(signed: SignedPlan, height: number): "ok" | PlanCodeName {
     const { tree, meta, options } = this.#state;
-    const chainId = idText<ChainId>(meta.words, META.chainId);
     return validatePlan(signed, {
-      chainId,
+      chainId: meta.chainId,
       height,
       validators: this.validators,
       tree,

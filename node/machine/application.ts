@@ -3,7 +3,8 @@
 import { randomBytes } from "node:crypto";
 import { verifyEd25519 } from "../../crypto/ed25519_sodium.ts";
 import { chainIdOf, useHashPairs } from "../../crypto/hashes.ts";
-import { finalityOf } from "../../crypto/planned_finality.ts";
+import { finalityOf, isFastFinality } from "../../crypto/planned_finality.ts";
+import { revisionOf, revisionOfEntry } from "../../crypto/planned_revision.ts";
 import type { FinalizedBlock } from "../../engine/replica/interface.ts";
 import { findGenesisError, genesisAdviceOf } from "../../ledger/genesis_state.ts";
 import { createLedger, type Ledger, type LedgerOptions } from "../../ledger/ledger.ts";
@@ -16,6 +17,7 @@ import { GenesisPlanError } from "../../ledger/upgrades/upgrades.ts";
 import type { Application } from "../../types/application.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import type { ChainId } from "../../types/ids.ts";
+import type { PlannedModule } from "../../types/modules/upgrade_plan.ts";
 import type { TransactionCodeName } from "../../types/transactions/result_codes.ts";
 import { CommandFailure } from "../command/failure.ts";
 import type { NodeConfig } from "../config/config.ts";
@@ -84,7 +86,7 @@ export async function createApplication(chain: ApplicationChain, log: Pick<Logge
     case "null":
       requireStartable(withMembers(genesis, switches.members), modules);
       return {
-        application: createNullApplication({ chainId, finality: finalityOf(genesis) }),
+        application: createNullApplication({ chainId, finality: finalityOf(genesis), revision: revisionOf(genesis) }),
         ledger: undefined,
         certified: () => undefined,
         isCertifiedStale: () => false,
@@ -104,8 +106,9 @@ export function requireStartable(genesis: Genesis, modules: readonly ModuleState
     throw new CommandFailure("usage", 'genesis: all money comes with the state of "origin"; leave "balances" empty');
   }
   if (genesis.application !== "ledger") {
-    const isOnlyFinality = genesis.plan?.modules.length === 1 && finalityOf(genesis) === "fast";
-    if (genesis.plan !== undefined && !isOnlyFinality)
+    // FF15, RV1: these two are rules of the engine, and run nothing.
+    const isOfEngine = (planned: PlannedModule): boolean => isFastFinality(planned) || revisionOfEntry(planned) > 0;
+    if (genesis.plan !== undefined && !(genesis.plan.modules.length > 0 && genesis.plan.modules.every(isOfEngine)))
       throw new CommandFailure("usage", 'genesis: modules run in the application "ledger"; set "application" to it, or remove "plan"');
     if (genesis.parameters.builderBondMin === 0n) return;
     throw new CommandFailure(

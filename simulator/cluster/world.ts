@@ -4,6 +4,7 @@ import { createBlstSuite } from "../../crypto/bls_blst.ts";
 import { ed25519PublicKeyOf, signEd25519, verifyEd25519 } from "../../crypto/ed25519_noble.ts";
 import { chainIdOf, genesisBlockHash, sha256, validatorSetContext } from "../../crypto/hashes.ts";
 import { finalityOf, withFinality } from "../../crypto/planned_finality.ts";
+import { revisionOf, withRevision } from "../../crypto/planned_revision.ts";
 import { nobleGroup } from "../../crypto/sealing/noble_group.ts";
 import { createEpochMachine, epochParametersOf } from "../../engine/replica/epochs/epoch_machine.ts";
 import type { EpochOptions } from "../../engine/replica/epochs/epochs.ts";
@@ -20,7 +21,6 @@ import type { Application } from "../../types/application.ts";
 import { asciiBytes, toHex } from "../../types/bytes.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import { type AccountId, type ChainId, Epoch, type StoreId, TimestampMs, ValidatorIndex } from "../../types/ids.ts";
-import { LATEST_REVISION } from "../../types/revisions.ts";
 import type { SealingSuite } from "../../types/sealing/sealing.ts";
 import type { BlsSuite, VerifyEd25519 } from "../../types/suites.ts";
 import type { SigningDomain } from "../../types/votes/signing.ts";
@@ -29,6 +29,7 @@ import type { KeygenCheat } from "../byzantine/strategy.ts";
 import type { CheckedCluster } from "../checks/checker.ts";
 import { type DeclaredHooks, statesOf, usesSealingKey } from "../modules/declared.ts";
 import type { Scenario, SealingPlan } from "../scenario/manifest.ts";
+import { firstRevisionOf } from "../scenario/revision.ts";
 import { builderKeysOf, chainParametersOf, type GenesisHooks, keySeedsOf, switchesOf, validatorKeysOf } from "../workload/genesis.ts";
 import { createLyingSealer, type LyingSealer } from "../workload/lying_sealer.ts";
 import { workloadGenesis } from "../workload/workload.ts";
@@ -124,7 +125,7 @@ export function createWorld(scenario: Scenario, options: WorldOptions): World {
     { ...genesisOf(scenario, active), ...workloadGenesis({ scenario, ed25519, modules }) },
     nodes.map(({ ed25519PublicKey }) => ed25519PublicKey as string as AccountId),
   );
-  const genesis = withFinality(standard, scenario.finality);
+  const genesis = withRevision(withFinality(standard, scenario.finality), firstRevisionOf(scenario, modules));
   const chainId = chainIdOf(genesis);
   const validators = validatorSetContext({ epoch: Epoch.ZERO, validators: active });
   const domain: SigningDomain = { chainId, epoch: Epoch.ZERO, validatorSetHash: validators.hash };
@@ -189,7 +190,7 @@ export function createWorld(scenario: Scenario, options: WorldOptions): World {
       }),
     createApplication: (node, later) =>
       scenario.application === "null"
-        ? createNullApplication({ chainId, finality: finalityOf(genesis), revision: scenario.revision ?? LATEST_REVISION })
+        ? createNullApplication({ chainId, finality: finalityOf(genesis), revision: revisionOf(genesis) })
         : createLedger({
             genesis,
             chainId,

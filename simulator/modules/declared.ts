@@ -5,6 +5,7 @@ import type { ApplicationHandlers } from "../../ledger/modules/application.ts";
 import type { ModuleState } from "../../ledger/modules/interface.ts";
 import type { ModuleApi, Values } from "../../types/modules/declaration.ts";
 import { fastFinality } from "../../types/modules/fast_finality.ts";
+import { REVISION_MODULES } from "../../types/modules/revision.ts";
 import type { PlannedModule } from "../../types/modules/upgrade_plan.ts";
 import type { ModuleChoice, ModulesPlan, Scenario, UpgradeStep } from "../scenario/manifest.ts";
 import { createStream } from "../trace/streams.ts";
@@ -120,11 +121,11 @@ export function plannedModulesOf(
   return planned.sort((left, right) => left.id - right.id);
 }
 
-/** The states that a node's ledger gets: the built-in modules with a legacy placement, fast finality, and those that the scenario names. */
+/** The states that a node's ledger gets: the built-in modules with a legacy placement, fast finality, the revisions, and those that the scenario names. */
 export function statesOf(scenario: Scenario, modules: readonly DeclaredHooks[], node: number | undefined): ModuleState[] {
   const named = choicesOf(scenario.modules).map((choice) => findChosen(modules, choice)?.state);
   const lacking = (scenario.modules?.lacking ?? []).flatMap((each) => (each.validator === node ? [findChosen(modules, each)?.state] : []));
-  const isWanted = (state: ModuleState): boolean => state.api === fastFinality || named.includes(state);
+  const isWanted = (state: ModuleState): boolean => [fastFinality, ...REVISION_MODULES].includes(state.api) || named.includes(state);
   const isUsed = (state: ModuleState): boolean => state.api.legacy !== undefined || (isWanted(state) && !lacking.includes(state));
   return modules.flatMap(({ state }) => (state !== undefined && isUsed(state) ? [state] : []));
 }

@@ -4,12 +4,14 @@
 import { VectorCompositeType } from "@chainsafe/ssz";
 import { sha256 } from "../../crypto/hashes.ts";
 import { isFastFinality } from "../../crypto/planned_finality.ts";
+import { revisionOfEntry } from "../../crypto/planned_revision.ts";
 import type { PendingOperation, WorkBounds } from "../../ledger/modules/interface.ts";
 import { assert } from "../../types/assert.ts";
 import { asciiBytes, concatBytes } from "../../types/bytes.ts";
 import { decodePayload } from "../../types/modules/layout.ts";
 import { MODULE_CODES, PLAN_CODES } from "../../types/modules/result_codes.ts";
 import type { PlannedModule, UpgradePlan } from "../../types/modules/upgrade_plan.ts";
+import { changesOf } from "../../types/revisions.ts";
 import type { VerifyEd25519 } from "../../types/suites.ts";
 import { describeCode, OPERATION_CODES as OP } from "../../types/transactions/result_codes.ts";
 import type { Operation } from "../../types/transactions/transaction.ts";
@@ -232,8 +234,8 @@ export class KernelModel {
       const parameters = planned.parameters.length === layout.bytes ? layout.decode(planned.parameters, 0) : undefined;
       if (parameters === undefined) return false;
       const previous = before.find(({ api }) => api.id === planned.id);
-      // FF15: a repeated entry changes nothing.
-      const same = isFastFinality(planned) ? previous : undefined;
+      // FF15, RV4: a repeated entry changes nothing.
+      const same = isFastFinality(planned) || revisionOfEntry(planned) === previous?.api.version ? previous : undefined;
       next.push(same ?? new ModelModule(this.#host, { state: this.determinism.stateOf(known), planned, parameters, height, previous }));
     }
     for (const { api } of next) if (api.legacy === undefined) this.#options.ledger.run?.tally?.expect(api);
@@ -245,13 +247,14 @@ export class KernelModel {
 
   /** Builds the handlers of all active modules, and activates those that are not among `before`. */
   #startAll(before: readonly ModelModule[]): boolean {
+    const changes = changesOf(Math.max(0, ...this.#active.map(({ planned }) => revisionOfEntry(planned))));
     return this.#active.every((module, position) => {
       const earlier = this.#active.slice(0, position);
       const needed = module.api.needs
         .filter(({ legacy }) => legacy === undefined)
         .map(({ id }) => earlier.find(({ api }) => api.id === id));
       if (!needed.every((each) => each !== undefined)) return false;
-      module.create(Object.fromEntries(needed.map(({ api, handlers }) => [api.name, handlers.service])));
+      module.create(Object.fromEntries(needed.map(({ api, handlers }) => [api.name, handlers.service])), changes);
       assert(module.handlers.price === undefined, `the auditor does not model the price hook, which ${module.api.name} has`);
       const previous = before.find(({ api }) => api.id === module.api.id);
       const migration = { fromVersion: previous?.api.version ?? 0, previous: previous?.access() ?? {} };

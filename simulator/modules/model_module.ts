@@ -7,6 +7,7 @@ import { WORK_DEFAULTS } from "../../ledger/modules/limits.ts";
 import { concatBytes, fromHex } from "../../types/bytes.ts";
 import type { Layout, ModuleApi, Named, TableApi, Values } from "../../types/modules/declaration.ts";
 import type { PlannedModule } from "../../types/modules/upgrade_plan.ts";
+import type { Changes } from "../../types/revisions.ts";
 import { OPERATION_CODES } from "../../types/transactions/result_codes.ts";
 import { layOut, leaf } from "../workload/ledger_model_root.ts";
 import type { ModelContext, Transfer } from "../workload/module_model.ts";
@@ -71,7 +72,7 @@ export class ModelModule {
   }
 
   /** Builds the handlers. `services`: of the modules that this one needs, by name. */
-  create(services: Named<unknown>): void {
+  create(services: Named<unknown>, changes: Changes): void {
     const { calls, block, ledger, onTransfer, chainId, verifyEd25519 } = this.#host;
     const { api } = this;
     const byEvent = <Emit>(make: (layout: Layout) => Emit) =>
@@ -87,6 +88,7 @@ export class ModelModule {
       codes: Object.setPrototypeOf({ ...this.codes }, null),
       block,
       chainId,
+      changes,
       verifyEd25519,
       sender: {
         get id() {

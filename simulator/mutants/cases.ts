@@ -11,6 +11,7 @@ import { runScenario } from "../run.ts";
 import { listCorpus, readCorpusScenario } from "../scenario/corpus.ts";
 import { expandSeed } from "../scenario/expand.ts";
 import type { Scenario } from "../scenario/manifest.ts";
+import { seedWithRevision } from "../scenario/revision.ts";
 import { NAMED_CASES } from "./named_cases.ts";
 import type { CaseName, Finding, MutationCase } from "./protocol.ts";
 
@@ -42,7 +43,7 @@ export function caseAt(index: number, source: string | undefined, modules: reado
   if (source !== undefined) {
     const seed = index + 1;
     const name = { index, name: `${source} seed ${seed}`, replay: ["scripts/simulate.ts", "--module", source, "--seed", String(seed)] };
-    return clusterCase(name, seedWithChosen(expandSeed(seed), { modules, chosen: [source] }));
+    return clusterCase(name, seedWithRevision(seedWithChosen(expandSeed(seed), { modules, chosen: [source] }), modules));
   }
   const named = index < 0 ? NAMED_CASES.at(index) : undefined;
   if (named !== undefined)
@@ -54,7 +55,10 @@ export function caseAt(index: number, source: string | undefined, modules: reado
     return clusterCase({ index, name, replay: ["scripts/simulate.ts", "--scenario", relative(PROJECT_ROOT, file)] }, scenario);
   }
   const seed = index - corpus.length + 1;
-  return clusterCase({ index, name: `seed ${seed}`, replay: ["scripts/simulate.ts", "--seed", String(seed)] }, expandSeed(seed));
+  return clusterCase(
+    { index, name: `seed ${seed}`, replay: ["scripts/simulate.ts", "--seed", String(seed)] },
+    seedWithRevision(expandSeed(seed), modules),
+  );
 }
 
 const findingOf = (violation: Finding | undefined): Finding | undefined =>

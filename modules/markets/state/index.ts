@@ -75,7 +75,7 @@ function open(context: LegacyContext<MarketParameters>, limits: MarketLimits): M
   const activation = genesis.markets === undefined ? (context.planned() ?? context.configured) : context.configured;
   assert(activation !== undefined, "X8: markets are opened at their activation");
   const { batch, undo, seed } = ledger;
-  const markets = new MarketsState({ parameters: activation.parameters, limits, batch, undo, seed });
+  const markets = new MarketsState({ parameters: activation.parameters, limits, batch, undo, seed, chain: ledger });
   markets.version = context.planned()?.version ?? markets.version;
   const set = new ShardSet(markets, { hasher: ledger.hasher, indexSeed: seed, threads: context.shardThreads });
   let hooks: ModuleHooks | undefined;

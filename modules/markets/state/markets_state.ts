@@ -10,6 +10,7 @@ import { type RecordTable, recordOffset } from "../../../ledger/tables/record_ta
 import type { TableSize } from "../../../ledger/tables/table_sizes.ts";
 import type { UndoLog } from "../../../ledger/tables/undo_log.ts";
 import type { MarketHalt, MarketParameters } from "../../../types/markets/markets.ts";
+import { type Changes, changesOf } from "../../../types/revisions.ts";
 import { MARKET_DEPTHS, type MarketLimits } from "../limits.ts";
 import { Arrivals } from "./arrivals.ts";
 import { CancelMarks } from "./cancel_marks.ts";
@@ -29,6 +30,8 @@ export interface MarketsOptions {
   readonly batch: HashBatch;
   readonly undo: UndoLog;
   readonly seed: Uint8Array;
+  /** RV2: the ledger's state, or what a shard was told with its last block. */
+  readonly chain: { readonly revision: number };
 }
 
 /** SH2: what the hub's operations need of the other shards. `at` is the first word of an operation in the transaction reader. */
@@ -76,8 +79,10 @@ export class MarketsState {
   listener: Callee<FillListener> | undefined;
   /** Set on the hub once the markets are started. */
   hub: OtherShards | undefined;
+  readonly #chain: MarketsOptions["chain"];
 
-  constructor({ parameters, limits, batch, undo, seed }: MarketsOptions) {
+  constructor({ parameters, limits, batch, undo, seed, chain }: MarketsOptions) {
+    this.#chain = chain;
     this.parameters = parameters;
     this.limits = limits;
     this.undo = undo;
@@ -114,6 +119,15 @@ export class MarketsState {
   get tables(): readonly RecordTable[] {
     const { assets, markets, subaccounts, holdings, orders, agents } = this;
     return [assets, markets, subaccounts, holdings.records, orders.records, agents].map(({ table }) => table);
+  }
+
+  get revision(): number {
+    return this.#chain.revision;
+  }
+
+  /** RV2: the same on the hub and on every shard. */
+  get changes(): Changes {
+    return changesOf(this.#chain.revision);
   }
 
   /** SH1: the hub included. */

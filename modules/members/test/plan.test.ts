@@ -60,7 +60,7 @@ t.test("UP10: a plan that the members cannot take is dropped, and the node can t
   for (const [genesis, module, reason] of rows) {
     const world = worldOf(genesis);
     const before = activationOf(world);
-    t.match(world.ledger.modules.findPlacementError(module), reason);
+    t.match(world.ledger.modules.findPlacementError(module, world.ledger.height + 1), reason);
     t.equal(world.upgrade(module), false);
     t.equal(activationOf(world), before);
   }

@@ -6,6 +6,7 @@ import { Height } from "../../../types/ids.ts";
 import type { ModuleApi } from "../../../types/modules/declaration.ts";
 import { declarationToJson } from "../../../types/modules/declaration_json.ts";
 import { PLAN_ADVICE } from "../../../types/modules/result_codes.ts";
+import { revision } from "../../../types/modules/revision.ts";
 import { type PlannedModule, signedPlanCodec, type UpgradePlan } from "../../../types/modules/upgrade_plan.ts";
 import { modulesRoute, planCheckRoute } from "../../../types/rpc/module_routes.ts";
 import { bodyOf } from "../http/body.ts";
@@ -49,13 +50,13 @@ export function upgradeRoutes({ chainId, ledger }: ModulesCore): ServedRoute[] {
 
 /** UP6: acceptance cannot depend on a node's declarations, so the chain accepts a plan that it must drop at its height. This finds the reasons that
  *  show in the declarations, while the operators can still correct the plan. */
-function findDropReason({ modules }: UpgradePlan, ledger: ModulesCore["ledger"]): string | undefined {
+function findDropReason({ modules, height }: UpgradePlan, ledger: ModulesCore["ledger"]): string | undefined {
   const { known, active } = ledger.modules;
   const runs = ({ id, name }: ModuleApi): boolean => active.some(({ api }) => api.id === id) || ledger.service(name) !== undefined;
   for (const planned of modules) {
     const api = known.find((each) => each.id === planned.id && each.version === planned.version);
     if (api === undefined || declarationHashOf(api) !== planned.declaration) continue;
-    const error = api.legacy && ledger.modules.findPlacementError(planned);
+    const error = api.legacy !== undefined || api.id === revision.id ? ledger.modules.findPlacementError(planned, height) : undefined;
     if (error !== undefined) return `${error}.`;
     const needed = api.needs.find((each) => !runs(each) && !modules.some(({ id }) => id === each.id));
     if (needed !== undefined) return `"${api.name}" needs "${needed.name}", which is not active. Add it to the plan.`;

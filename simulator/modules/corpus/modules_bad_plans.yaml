@@ -4,6 +4,7 @@
 version: 1
 name: modules_bad_plans
 seed: 9263
+revision: 0
 weights: [2, 2, 1, 1]
 modules:
   perSecond: 15

@@ -4,6 +4,7 @@
 version: 1
 name: modules_upgrade
 seed: 9261
+revision: 0
 protocol: { snapshotBlocks: 10 }
 sealing: { perSecond: 1, keygenWindowMs: 500 }
 builders: [{ bundlesPerSecond: 10 }]

@@ -82,10 +82,11 @@ export class Exchange {
       }
     }
     const { height, timeMs } = this.#side.block.context;
+    const { revision } = this.#state;
     // SH9: every shard goes on from the chain's highest place, so a higher place is never from an earlier block.
     const place = readInteger(meta.words, MARKETS_META.place);
     for (const link of links)
-      link.post("match", { height, timeMs, place, members: this.#membersOf(link), closed: closed[link.shard - 1] as number[] });
+      link.post("match", { height, timeMs, revision, place, members: this.#membersOf(link), closed: closed[link.shard - 1] as number[] });
   }
 
   /** Ascending, and by what has really changed: a dry run leaves records dirty on some nodes only. */

@@ -159,7 +159,7 @@ export class Hub implements Router, OtherShards {
   #post(link: ShardLink): void {
     const { height, timeMs } = this.#block.context;
     const [members, entries] = [this.queues.members[link.shard] as Rows, this.queues.entries[link.shard] as Rows];
-    link.post("run", { height, timeMs, members: members.take(), entries: entries.take() });
+    link.post("run", { height, timeMs, revision: this.#state.revision, members: members.take(), entries: entries.take() });
   }
 
   /** 0: the operation is no order or cancel in one market that exists. */

@@ -35,6 +35,8 @@ export interface AssetTerms {
 export interface Queue {
   readonly height: number;
   readonly timeMs: number;
+  /** RV2. */
+  readonly revision: number;
   /** MEMBER rows, which apply before the entries. */
   readonly members: Uint8Array;
   readonly entries: Uint8Array;

@@ -52,6 +52,8 @@ class Shard implements ShardCalls {
   readonly #batch: HashBatch;
   readonly #create: () => MarketsState;
   readonly #views = new Map<number, FrozenRecords>();
+  /** RV2: as of the last block that the hub has sent. */
+  readonly #chain = { revision: 0 };
   #books: ShardBooks;
   #reader: MarketsReader;
 
@@ -60,7 +62,8 @@ class Shard implements ShardCalls {
     assert(decoded.ok, "the hub passes on the parameters of its markets");
     this.#number = shard;
     this.#batch = new HashBatch(hasher);
-    this.#create = () => new MarketsState({ parameters: decoded.value, limits, batch: this.#batch, undo: new UndoLog(), seed });
+    this.#create = () =>
+      new MarketsState({ parameters: decoded.value, limits, batch: this.#batch, undo: new UndoLog(), seed, chain: this.#chain });
     const state = this.#create();
     state.openVenue();
     state.subaccounts.set(state.venueSubaccount, SUBACCOUNT.hubSlot, state.venueSubaccount);
@@ -70,10 +73,12 @@ class Shard implements ShardCalls {
   }
 
   run(queue: Request<"run">): undefined {
+    this.#chain.revision = queue.revision;
     this.#books.run(queue);
   }
 
   match(request: Request<"match">): Reply<"match"> {
+    this.#chain.revision = request.revision;
     return this.#books.match(request);
   }
 
