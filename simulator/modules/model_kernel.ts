@@ -214,6 +214,8 @@ export class KernelModel {
       assert(this.#startAll(before), "the modules that ran before a dropped plan are built again");
     }
     this.#upgrades = { sequence: plan.sequence, pending: undefined, last: plan, isApplied };
+    // SC11: most runs have this genesis, and nothing to report of modules.
+    if (plan.height === 0 && plan.modules.every((planned) => revisionOfEntry(planned) > 0)) return;
     this.#options.ledger.run?.tally?.addResult("(plan at its height)", isApplied ? "applied" : "dropped");
   }
 
