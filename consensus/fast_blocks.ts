@@ -24,7 +24,16 @@ export function mayBeFast(machine: Machine, header: BlockHeader, parent: ParentF
 
 /** FF14: clients that know no FC prove state by the CC of this block. */
 export function needsCommitCertificate(machine: Machine, header: BlockHeader, parent: ParentFacts): boolean {
-  return intervalOf(header.executedHeight) !== intervalOf(parent.executedHeight) && isSwitchedOn(machine, header);
+  if (!isSwitchedOn(machine, header)) return false;
+  return intervalOf(header.executedHeight) !== intervalOf(parent.executedHeight) || isInOrdinaryRun(machine, header);
+}
+
+/** FF1: true until a header names as executed the first block that reached its multiple of 16. No descendant of that block is fast before
+ *  it is final, so only a CC can make it final, whoever leads. A voter has finalized the executed height, so it knows that header. */
+function isInOrdinaryRun({ finalBlocks, options }: Machine, { executedHeight }: BlockHeader): boolean {
+  const executed = finalBlocks[executedHeight - (finalBlocks[0]?.height ?? 0)];
+  if (executed === undefined || intervalOf(executed.executedHeight) === intervalOf(executedHeight)) return false;
+  return options.changesAt?.(executedHeight).ordinaryRuns === true;
 }
 
 const intervalOf = (height: Height): number => Math.floor(height / ORDINARY_HEIGHTS_APART);

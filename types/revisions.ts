@@ -13,7 +13,12 @@ export interface Change {
 export const LATEST_REVISION = 1;
 
 /** By name, for example `rowDeposits: { revision: 1, without: "Anybody can fill a table for the price of its fees." }`. */
-export const CHANGES = {} as const satisfies Readonly<Record<string, Change>>;
+export const CHANGES = {
+  ordinaryRuns: {
+    revision: 1,
+    without: "With fast finality, one validator can prevent every commit certificate, which stops bridges and older SDKs.",
+  },
+} as const satisfies Readonly<Record<string, Change>>;
 
 export type ChangeName = keyof typeof CHANGES;
 

@@ -50,6 +50,7 @@ import { createSilentLeader } from "./silent_leader.ts";
 import { createSkippedCertificate } from "./skipped_certificate.ts";
 import { createSplitBrain } from "./split_brain.ts";
 import { createStaleCertificates } from "./stale_certificates.ts";
+import { createStarvedCommits } from "./starved_commits.ts";
 import type { StrategyFactory } from "./strategy.ts";
 import { createSwappedTail } from "./swapped_tail.ts";
 import { createSyncLies } from "./sync_lies.ts";
@@ -121,5 +122,6 @@ export const STRATEGY_FACTORIES: Readonly<Record<StrategyName, StrategyFactory>>
   phantomBlocks: createPhantomBlocks,
   mixedVotes: createMixedVotes,
   privateCertificate: createPrivateCertificate,
+  starvedCommits: createStarvedCommits,
   keptFork: createKeptFork,
 };

@@ -16,13 +16,14 @@ import { createByEpochChecker } from "./by_epoch.ts";
 import { createCalmChecker, isCalm } from "./calm.ts";
 import { createCertificateSignersChecker } from "./certificate_signers.ts";
 import type { CheckedCluster, Checker } from "./checker.ts";
+import { createCommitDistanceChecker } from "./commit_distance.ts";
 import { createCommitExcludesTimeoutChecker } from "./commit_excludes_timeout.ts";
 import { createDeltaStepsChecker } from "./delta_steps.ts";
 import { createDoubleSignCheckChecker } from "./double_sign_check.ts";
 import { createEavesdropper } from "./eavesdropper.ts";
 import { createEvidenceKeptChecker } from "./evidence_kept.ts";
 import { createFastActivation, type FastActivation } from "./fast_activation.ts";
-import { createFastBlocksChecker } from "./fast_blocks.ts";
+import { createFastBlocksChecker, hasOrdinaryRuns } from "./fast_blocks.ts";
 import { createFeesChecker } from "./fees.ts";
 import { createFinalChain, type FinalChain } from "./final_chain.ts";
 import { createFinalClaims } from "./final_claims.ts";
@@ -94,6 +95,9 @@ export function createCheckers({
     ...(scenario.expect === "break" ? [] : [createProgressChecker(cluster, scenario)]),
     ...(scenario.expectStateSync === undefined ? [] : [createStateSyncChecker(scenario.expectStateSync)]),
     ...(isCalm(scenario) ? [createCalmChecker(cluster, scenario), createPatienceChecker(scenario)] : []),
+    ...(isUndisturbed && scenario.expect === "pass" && hasFastFinality(scenario) && hasOrdinaryRuns(cluster, scenario) === true
+      ? [createCommitDistanceChecker(cluster)]
+      : []),
     ...(hasTimeForBids(scenario) ? [createBuiltShareChecker()] : []),
     ...(scenario.members === undefined ? ofOneSet() : []),
     createDeltaStepsChecker(cluster),
@@ -189,7 +193,12 @@ export function createConsensusCheckers({
     createOneCertificateChecker(shown),
     createCertificateSignersChecker(cluster, shown),
     createJustificationChecker(cluster),
-    createFastBlocksChecker(cluster, { shown, chain, fastFromHeight: activation.fastFromHeight }),
+    createFastBlocksChecker(cluster, {
+      shown,
+      chain,
+      fastFromHeight: activation.fastFromHeight,
+      hasRuns: hasOrdinaryRuns(cluster, scenario),
+    }),
     createCommitExcludesTimeoutChecker(shown),
     createAncestryChecker(cluster, { shown, chain }),
     isWholeChain ? createAgreementChecker(cluster, claims) : createConflictChecker(claims),

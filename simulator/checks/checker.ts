@@ -68,6 +68,8 @@ export interface CheckedCluster {
   /** The sealing primitives that the eavesdropper uses. */
   readonly sealingSuite: Pick<SealingSuite, "publicKeyOf" | "shareOf" | "combine" | "isSeedOf" | "check">;
   readonly genesisHash: string;
+  /** RV1: the revision at genesis, where it is known. */
+  readonly revision?: number;
   /** Validators without a Byzantine strategy. */
   readonly honest: ReadonlySet<number>;
   /** Honest replicas whose store was rolled back undetectably. They may equivocate until they notice, so they are not in `honest`. */

@@ -4,7 +4,9 @@
 
 import { NO_BID } from "../../types/blocks/bid.ts";
 import type { BlockHeader } from "../../types/blocks/block.ts";
+import { changesOf } from "../../types/revisions.ts";
 import type { Ballot } from "../../types/votes/vote.ts";
+import type { Scenario } from "../scenario/manifest.ts";
 import { BALLOT_NAMES } from "../trace/ballot_kinds.ts";
 import type { Fact } from "../trace/facts.ts";
 import { RecentMap } from "../trace/recent_map.ts";
@@ -26,9 +28,11 @@ export interface FastBlockSources {
   readonly chain: FinalChain;
   /** Undefined while fast finality is off. */
   readonly fastFromHeight: () => number | undefined;
+  /** Whether ordinary blocks come in runs. Undefined: the blocks of a run may get either kind of vote. */
+  readonly hasRuns?: boolean | undefined;
 }
 
-export function createFastBlocksChecker(cluster: CheckedCluster, { shown, chain, fastFromHeight }: FastBlockSources): Checker {
+export function createFastBlocksChecker(cluster: CheckedCluster, { shown, chain, fastFromHeight, hasRuns }: FastBlockSources): Checker {
   const { isEveryQuorumFast } = createQuorum(cluster.weights);
   const count = holdersOf(cluster).length;
   /** By block hash: the kinds of its valid certificates, and whether a fast vote names it. */
@@ -58,7 +62,9 @@ export function createFastBlocksChecker(cluster: CheckedCluster, { shown, chain,
     const header = chain.header(blockHash);
     if (header === undefined) return undefined;
     const parent = chain.header(header.parentHash);
-    const reason = whyOrdinary(header, parent, fromHeight);
+    const isRunning = (hasRuns ?? kind === "vote") && isInRun(header, { chain, rootHeight: cluster.membership?.root?.height ?? 0 });
+    if (isRunning === undefined && kind === "vote") return undefined;
+    const reason = whyOrdinary(header, parent, fromHeight) ?? (isRunning === true ? "it is in a run of ordinary blocks" : undefined);
     const isInTurn = header.proposer === header.view % count;
     if (kind === "vote") return reason === undefined && parent !== undefined && isInTurn ? "which is a fast block" : undefined;
     if (reason !== undefined) return `which is ordinary: ${reason}`;
@@ -85,6 +91,12 @@ export function createFastBlocksChecker(cluster: CheckedCluster, { shown, chain,
   };
 }
 
+/** FF1: whether ordinary blocks come in runs. Undefined if the revision is unknown, or a plan may raise it. */
+export function hasOrdinaryRuns({ revision }: CheckedCluster, { modules }: Pick<Scenario, "modules">): boolean | undefined {
+  if (revision !== undefined && changesOf(revision).ordinaryRuns) return true;
+  return revision === undefined || (modules?.upgrades.length ?? 0) > 0 ? undefined : false;
+}
+
 /** FF1 without its condition on the proposer. `parent` is undefined for genesis, and for a header that is forgotten. */
 function whyOrdinary(header: BlockHeader, parent: BlockHeader | undefined, fromHeight: number): string | undefined {
   if (header.executedHeight < fromHeight) return `it names an executed height below ${fromHeight}`;
@@ -96,4 +108,15 @@ function whyOrdinary(header: BlockHeader, parent: BlockHeader | undefined, fromH
   if (header.timeMs - parent.timeMs > AFTER_PARENT_MS_MAX) return "its parent is too old";
   const hasPassed = header.executedHeight - (header.executedHeight % ORDINARY_APART) > parent.executedHeight;
   return hasPassed ? `its executed height reaches a multiple of ${ORDINARY_APART}` : undefined;
+}
+
+/** FF1: whether an ancestor above the executed height has reached a multiple of 16. Undefined if one of them is forgotten. */
+function isInRun(
+  header: BlockHeader,
+  { chain, rootHeight }: { readonly chain: FinalChain; readonly rootHeight: number },
+): boolean | undefined {
+  if (header.executedHeight <= rootHeight) return false;
+  let ancestor: BlockHeader | undefined = header;
+  while (ancestor !== undefined && ancestor.height > header.executedHeight) ancestor = chain.header(ancestor.parentHash);
+  return ancestor && header.executedHeight - (header.executedHeight % ORDINARY_APART) > ancestor.executedHeight;
 }

@@ -163,6 +163,7 @@ export function createWorld(scenario: Scenario, options: WorldOptions): World {
       verifyEd25519: ed25519.verify,
       sealingSuite: suite,
       genesisHash: genesisBlockHash(chainId),
+      revision: revisionOf(genesis),
       honest: new Set(scenario.weights.map((_, index) => index).filter((index) => !byzantineValidators.has(index) && !suspects.has(index))),
       suspects,
       expect: scenario.expect,

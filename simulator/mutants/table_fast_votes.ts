@@ -19,6 +19,16 @@ export const FAST_VOTE_MUTANTS: readonly Mutant[] = [
     scenario: "twins/fast",
   },
   {
+    name: "ordinary-block-alone",
+    rule: "FF1",
+    class: "fastBlocks",
+    file: "consensus/fast_blocks.ts",
+    find: " || isInOrdinaryRun(machine, header);",
+    replace: ";",
+    what: "The child of a block that reaches a multiple of 16 is fast, so one leader can prevent every CC.",
+    scenario: "fast_starved_commits",
+  },
+  {
     name: "entry-by-fc-forgotten",
     rule: "FF10",
     class: "fastBlocks",

@@ -43,6 +43,7 @@ export const CHAOS_STRATEGIES = [
   "wrongCommits",
   "lyingChecker",
   "silentChecker",
+  "starvedCommits",
   "scheduled",
 ] as const;
 

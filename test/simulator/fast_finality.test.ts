@@ -2,6 +2,7 @@
 
 import t from "tap";
 import { createAttributionChecker } from "../../simulator/checks/attribution.ts";
+import { createCommitDistanceChecker } from "../../simulator/checks/commit_distance.ts";
 import { createFinalClaims } from "../../simulator/checks/final_claims.ts";
 import { createQuorum } from "../../simulator/checks/quorum.ts";
 import { createShownCertificates } from "../../simulator/checks/shown_certificates.ts";
@@ -59,6 +60,19 @@ t.test("FF3: a validator that catches up is offered a fast QC as a proof, and do
   );
   const proofs = responses.flatMap((response) => (response.type === "headers" ? (response.certificate ?? []) : []));
   t.ok(proofs.some((proof) => proof.ballot.kind === "fastVote" && !createQuorum(scenario.weights).provesFinality(proof)));
+});
+
+t.test("FF14: starvedCommits leaves revision 0 without CCs, which the checker reports, and revision 1 with them", async (t) => {
+  const { scenario } = readCorpusScenario("fast_starved_commits");
+  const [before, after] = [0, 1].map((revision) => {
+    const { violation, facts } = run({ ...scenario, revision });
+    t.equal(violation, undefined);
+    t.ok(facts.some((fact) => fact.type === "byzantineAct" && fact.what === "leaves its block without a CC"));
+    const checker = createCommitDistanceChecker({ honest: new Set([0, 1, 2]) });
+    return facts.flatMap((fact) => checker.observe(fact) ?? [])[0];
+  });
+  t.match(before, { invariant: "progress", detail: /has no CC from height/ });
+  t.equal(after, undefined);
 });
 
 const EFFECTS: readonly (readonly [StrategyName, CoveragePoint])[] = [

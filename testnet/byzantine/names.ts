@@ -8,7 +8,14 @@ import { snakeCase, suggestionFor } from "../../simulator/scenario/spelling.ts";
 export const HONEST = "honest";
 
 /** A prefix that also fits an older strategy keeps meaning that one, as scripts expect. */
-const LATER_STRATEGIES: readonly StrategyName[] = ["wrongCommits", "lyingChecker", "silentChecker", "scheduled", ...FAST_STRATEGIES];
+const LATER_STRATEGIES: readonly StrategyName[] = [
+  "wrongCommits",
+  "lyingChecker",
+  "silentChecker",
+  "starvedCommits",
+  "scheduled",
+  ...FAST_STRATEGIES,
+];
 
 /** The spelling in `status`, which scripts may match. */
 export const typedName = (name: StrategyName): string => snakeCase(name);

@@ -3,7 +3,7 @@
 import { isQuorum, type ValidatorSetContext, weightOfSigners } from "./validator_set.ts";
 import type { Certificate, VoteKind } from "./vote.ts";
 
-/** FF1, FF14: a block whose executed height reaches another multiple of this is ordinary, so it gets a CC. */
+/** FF1, FF14: a block whose executed height reaches another multiple of this is ordinary, so it or a descendant gets a CC. */
 export const ORDINARY_HEIGHTS_APART = 16;
 
 /** Weights. */

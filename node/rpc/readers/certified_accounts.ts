@@ -7,7 +7,8 @@
  *  the frozen state every time. After a few misses consecutive states are frozen, and the node checks every block's certificate.
  *
  *  FF14: with fast finality few headers have a CC, so the newest state under one is kept too. Under load those headers name multiples of
- *  16, which are frozen as they are executed. A heartbeat may name any height, so consecutive states are always frozen. */
+ *  16, which are frozen as they are executed. A Byzantine leader can make them name a later height, so after a miss the next few are
+ *  frozen too. A heartbeat may name any height, so consecutive states are always frozen. */
 
 import { PROVEN_HEIGHTS_APART } from "../../../consensus/link_finality.ts";
 import type { FinalizedBlock } from "../../../engine/replica/interface.ts";
@@ -46,8 +47,10 @@ const PAGE_RECORDS = 512;
 const REST_MS_PER_PAGE = 1;
 /** Single misses are usual, and not worth more checks. */
 const STALE_MISSES = 3;
+/** FF1: a run of ordinary blocks names heights from the multiple up to just below its first block, which is rarely further above it. */
+const RUN_HEIGHTS_MAX = 4;
 /** Enough for the execution lag of a header with content. */
-const MULTIPLES_MAX = EXECUTION_LAG_MAX / ORDINARY_HEIGHTS_APART + 1;
+const MULTIPLES_MAX = RUN_HEIGHTS_MAX * (EXECUTION_LAG_MAX / ORDINARY_HEIGHTS_APART + 1);
 
 /** `isFast`: whether fast finality is on. */
 export function createCertifiedAccounts(freeze: () => FrozenAccounts, isFast: () => boolean): CertifiedAccounts {
@@ -55,11 +58,13 @@ export function createCertifiedAccounts(freeze: () => FrozenAccounts, isFast: ()
   let committed: NamedState | undefined;
   let candidates: FrozenAccounts[] = [];
   let multiples: FrozenAccounts[] = [];
+  /** The last multiple that was frozen, and the last height that is frozen with it. */
+  let run = { fromHeight: 0, toHeight: 0 };
   let misses = 0;
   const restsUntilMs = { candidates: 0, multiples: 0 };
   const isStale = (): boolean => misses >= STALE_MISSES;
 
-  /** The frozen state of a height, if it is no candidate: a multiple of 16, or one that is only under an FC so far. */
+  /** The frozen state of a height, if it is no candidate: at or just above a multiple of 16, or one that is only under an FC so far. */
   function otherStateAt(named: Height): FrozenAccounts | undefined {
     return latest !== committed && latest?.accounts.height === named ? latest.accounts : multiples.find(({ height }) => height === named);
   }
@@ -77,10 +82,14 @@ export function createCertifiedAccounts(freeze: () => FrozenAccounts, isFast: ()
       return state.encoded;
     },
     noteExecuted(height, nowMs) {
-      if (height % ORDINARY_HEIGHTS_APART !== 0 || nowMs < restsUntilMs.multiples || !isFast()) return;
+      if (height % ORDINARY_HEIGHTS_APART === 0 && nowMs >= restsUntilMs.multiples && isFast()) {
+        const wasMissed = (committed?.accounts.height ?? 0) < run.fromHeight;
+        run = { fromHeight: height, toHeight: wasMissed ? height + RUN_HEIGHTS_MAX - 1 : height };
+      }
+      if (height > run.toHeight) return;
       const frozen = freeze();
       multiples = [...multiples, frozen].slice(-MULTIPLES_MAX);
-      restsUntilMs.multiples = nowMs + restMsAfter(frozen);
+      restsUntilMs.multiples = Math.max(nowMs, restsUntilMs.multiples) + restMsAfter(frozen);
     },
     noteFinal(blocks, nowMs) {
       for (const { blockHash, header, certificate } of blocks) {

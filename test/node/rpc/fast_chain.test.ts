@@ -86,3 +86,21 @@ t.test("FF14: the newest state under a CC is kept beside the newest of all", asy
   t.same(execute(4, 3, "fastVote"), [3, 1]);
   t.same(execute(18, 16, "commit"), [16, 16], "no step ended at 16");
 });
+
+t.test("FF14: a large state whose multiple no header under a CC named, is next frozen at the heights above the multiple too", async (t) => {
+  let height = 0;
+  const frozen = [];
+  const freeze = () => {
+    frozen.push(height);
+    return { height, count: 512 * 10 };
+  };
+  const accounts = createCertifiedAccounts(freeze, () => true);
+  function commit(to: number, executedHeight: number) {
+    while (height < to) accounts.noteExecuted(++height, 10 * height);
+    const ballot = { ...certificate.ballot, kind: "commit" };
+    accounts.noteFinal([{ blockHash: ballot.blockHash, header: { ...header, executedHeight }, certificate: { ballot } }], 10 * height);
+    return accounts.latest?.accounts.height;
+  }
+  t.same([commit(21, 17), commit(37, 33), commit(53, 48)], [undefined, 33, 48]);
+  t.same(frozen, [16, 21, 32, 33, 34, 35, 37, 48, 53]);
+});
