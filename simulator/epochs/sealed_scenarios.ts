@@ -211,6 +211,15 @@ export const SEALED_SCENARIOS: readonly EpochScenario[] = [
     sealing: { hasBuilder: true },
     play(stage) {
       replaceFirst(stage);
+      // A builder learns of a leader in two ways (T6), and either gets the newcomer a built block. So each bid's recipient is checked too.
+      const recipients = new Set<number>();
+      stage.onFact((fact) => {
+        if (fact.type === "bidMade" && stage.epochOf(fact.validator) === 1) recipients.add(fact.leader);
+      });
+      stage.expect(
+        "E12: in the next epoch, bids go to its validators and to nobody else.",
+        () => [...recipients].sort().join() === "1,2,3,4",
+      );
       // The builder tries this request for some blocks before any leader has it.
       const request = stage.requestOf(2, { type: "address", address: "/dns/elsewhere" });
       stage.hooks.filter = ({ from, message }) =>

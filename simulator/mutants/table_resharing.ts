@@ -97,6 +97,16 @@ export const RESHARING_MUTANTS: readonly Mutant[] = [
     scenario: "epochs/builder-over-boundary",
   },
   {
+    name: "early-bids-go-to-indices",
+    rule: "E12",
+    class: "epochs",
+    file: "engine/replica/builders/opportunities.ts",
+    find: "linkOfIndex(context, consensus.leaderOf(view))",
+    replace: "consensus.leaderOf(view)",
+    what: "A builder that bids on an unprocessed proposal mistakes the next leader's validator index for its connection id.",
+    scenario: "epochs/builder-over-boundary",
+  },
+  {
     name: "simulation-changes-members",
     rule: "L22",
     class: "epochs",
