@@ -52,7 +52,11 @@ interface Outcome {
   readonly seconds: number;
 }
 
-export function createMutationRun(modules: readonly SimulatedModule[]): MutationRun {
+/** `isQuick`: a bug that its own scenario does not expose has survived. */
+export function createMutationRun(
+  modules: readonly SimulatedModule[],
+  { isQuick = false }: { readonly isQuick?: boolean } = {},
+): MutationRun {
   const running = new Set<ChildProcess>();
   const controls = new Map<string, Promise<boolean>>();
 
@@ -86,14 +90,14 @@ export function createMutationRun(modules: readonly SimulatedModule[]): Mutation
       cases += event?.cases ?? (last === undefined || typeof from === "string" ? 0 : last.index - from + 1);
       const ended = { mutant, seconds: spent, cases, unsound };
       if (event === undefined) return { ...ended, outcome: "survived", found: undefined, stuckIn: last?.name };
-      if (isAlone && event.type === "nothing" && spent < seconds) {
+      if (isAlone && event.type === "nothing" && spent < seconds && !isQuick) {
         [isAlone, from] = [false, anywhere];
         continue;
       }
       if (event.type === "nothing") return { ...ended, outcome: "survived", found: undefined, stuckIn: undefined };
       if (await isSound(source, event.case.index)) return { ...ended, outcome: "killed", found: event, stuckIn: undefined };
       unsound.push(event.case.name);
-      if (spent >= seconds) return { ...ended, outcome: "survived", found: undefined, stuckIn: undefined };
+      if (spent >= seconds || isQuick) return { ...ended, outcome: "survived", found: undefined, stuckIn: undefined };
       from = isAlone ? anywhere : event.case.index + 1;
       isAlone = false;
     }

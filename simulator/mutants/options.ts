@@ -9,6 +9,8 @@ export interface MutantOptions {
   readonly seconds: number;
   readonly jobs: number;
   readonly json: boolean;
+  /** Each bug runs only against the scenario or test that it names. */
+  readonly isQuick?: true;
 }
 
 export type ParsedMutantOptions =
@@ -23,6 +25,8 @@ const JOBS_MAX = 64;
 const optionsOf = (count: number) =>
   ({
     only: { type: "string", multiple: true, value: "NAME", about: `this bug only; may be given several times (all ${count})` },
+    quick: { type: "boolean", about: "only the bugs that name a scenario or a test, each against that alone" },
+    slice: { type: "string", value: "K/N", about: "every Nth of the chosen bugs, beginning with the Kth" },
     seconds: { type: "string", value: "S", about: `of processor time for each bug, 1 to ${SECONDS_MAX} (${SECONDS_DEFAULT})` },
     jobs: { type: "string", value: "N", about: `bugs at a time, 1 to ${JOBS_MAX} (1)` },
     list: { type: "boolean", about: "what is planted, with rule, file and sentence" },
@@ -35,7 +39,7 @@ export const mutantsUsage = (all: readonly Mutant[]): string =>
     usage: "npm run mutants -- [options]        (with Deno: deno task mutants [options])",
     about:
       "Plants one bug after the other into the consensus, the replica, the ledger and the pool as they are loaded, and runs the simulator until an invariant is violated: first the scenario corpus, then seeds 1, 2, 3 … A bug that survives is a hole in checkers, workload or faults. The same case must pass without the bug; if it does not, it proves nothing and the search goes on.",
-    examples: ["npm run mutants -- --list", "npm run mutants -- --only fee-returned-to-payer"],
+    examples: ["npm run mutants -- --list", "npm run mutants -- --only fee-returned-to-payer", "npm run mutants -- --quick --slice 2/8"],
     notes:
       "Exit codes: 0 all were found, 1 usage, 2 environment (a bug does not fit the sources, or a process cannot run), 129 one survived.",
   });
@@ -45,13 +49,27 @@ export function parseMutantOptions(args: readonly string[], all: readonly Mutant
   const values = readOptions(args, optionsOf(all.length));
   if (values.help === true) return { type: "help" };
   const mutants = values.only === undefined ? all : values.only.map((name) => mutantOf(name, all));
+  const isQuick = values.quick === true;
+  const hasOwnCase = ({ scenario, test }: Mutant): boolean => (scenario ?? test) !== undefined;
+  const without = isQuick && values.only !== undefined ? mutants.find((mutant) => !hasOwnCase(mutant)) : undefined;
+  if (without !== undefined) throw new CommandFailure("usage", `${without.name} names no scenario or test; run it without --quick`);
+  const chosen = all.filter((mutant) => mutants.includes(mutant) && (!isQuick || hasOwnCase(mutant)));
   const options = {
-    mutants: all.filter((mutant) => mutants.includes(mutant)),
+    mutants: values.slice === undefined ? chosen : sliceOf(chosen, values.slice),
+    ...(isQuick && { isQuick }),
     seconds: integerOf(values.seconds, { name: "--seconds", min: 1, max: SECONDS_MAX, fallback: SECONDS_DEFAULT }),
     jobs: integerOf(values.jobs, { name: "--jobs", min: 1, max: JOBS_MAX, fallback: 1 }),
     json: values.json === true,
   };
   return values.list === true ? { type: "list" } : { type: "run", options };
+}
+
+/** Neighbours in the table cost about the same, so slices that interleave take about equally long. */
+function sliceOf(mutants: readonly Mutant[], text: string): readonly Mutant[] {
+  const [, nth = 0, count = 0] = (/^(\d+)\/(\d+)$/.exec(text) ?? []).map(Number);
+  if (nth < 1 || nth > count || count > mutants.length)
+    throw new CommandFailure("usage", `--slice takes K/N with 1 <= K <= N <= ${mutants.length}, such as 2/8, not ${JSON.stringify(text)}`);
+  return mutants.filter((_, index) => index % count === nth - 1);
 }
 
 function mutantOf(name: string, all: readonly Mutant[]): Mutant {

@@ -75,6 +75,16 @@ t.test("parseMutantOptions: without arguments all bugs, one at a time; each opti
   t.match(mutantsUsage(MUTANTS), /Exit codes: 0 all were found, 1 usage, 2 environment .*, 129 one survived/);
 });
 
+t.test("parseMutantOptions: the slices of --quick hold each bug that names its own case once", async (t) => {
+  const names = (mutants) => mutants.map(({ name }) => name).sort();
+  const slices = [1, 2, 3].map((nth) => optionsOf("--quick", "--slice", `${nth}/3`));
+  t.same(names(slices.flatMap(({ mutants }) => mutants)), names(MUTANTS.filter(({ scenario, test }) => scenario ?? test)));
+  t.ok(slices.every(({ isQuick }) => isQuick));
+  for (const slice of ["0/3", "4/3", "3", "1/99999"]) t.throws(() => optionsOf("--slice", slice), /--slice takes K\/N/);
+  const { name } = MUTANTS.find(({ scenario, test }) => !(scenario ?? test));
+  t.throws(() => optionsOf("--quick", "--only", name), /names no scenario or test/);
+});
+
 t.test("parseMutantOptions: every mistake is named with what is allowed", async (t) => {
   const cases: readonly (readonly [string, RegExp])[] = [
     ["--only quorum", /--only "quorum" names no planted bug; near it: .*quorum-at-half/],
