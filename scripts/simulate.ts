@@ -25,6 +25,8 @@ import { findScenario } from "../simulator/scenario/library.ts";
 import { seedWithRevision } from "../simulator/scenario/revision.ts";
 import { writeScenario } from "../simulator/scenario/write.ts";
 import { shrink } from "../simulator/shrink.ts";
+import { expandAttackSeed } from "../simulator/speed/attacks.ts";
+import { runSearch, runStrategies } from "../simulator/speed/command.ts";
 import { describeSpeed } from "../simulator/speed/comparison.ts";
 import { createSweep, type Sweep, type SweepCase, type SweepFailure } from "../simulator/sweep.ts";
 import { describeUnreached } from "../simulator/trace/coverage.ts";
@@ -45,6 +47,10 @@ async function main(args: readonly string[]): Promise<number> {
   const say = (text: string): boolean => (options.json ? process.stderr : process.stdout).write(`${text}\n`);
   for (const file of [options.reportFile, options.junitFile]) if (file !== undefined) writeOrFail(file, "");
   if (options.story !== undefined) return playScriptedScenarios(options.story, options.modules, say);
+  const { speed, scenario: file } = options;
+  if (speed?.mode === "strategies") return runStrategies({ ...options, speed });
+  if (speed?.mode === "search")
+    return runSearch({ ...options, speed }, file === undefined ? file : readScenarioOrFail(file, options.modules));
   const startedMs = performance.now();
   const tally = createTally();
   const sweep = createSweep({ ...options, tally });
@@ -98,6 +104,11 @@ function* casesOf(options: SimulateOptions, startedMs: number): Generator<SweepC
   }
   const endMs = options.lastsMs === undefined ? undefined : startedMs + options.lastsMs;
   for (let seed = options.first; endMs === undefined ? seed <= options.last : performance.now() < endMs; seed++) {
+    if (options.attacks) {
+      const scenario = withChosen(expandAttackSeed(seed, options.finality), options);
+      yield { name: scenario.name, seed, scenario };
+      continue;
+    }
     const scenario = seedWithChosen(options.epochs ? expandEpochSeed(seed) : expandSeed(seed), options);
     yield { name: scenario.name, seed, scenario: seedWithRevision(isFast ? seedWithFastFinality(scenario) : scenario, options.modules) };
   }
@@ -138,8 +149,8 @@ function reportFailure(options: SimulateOptions, failure: SweepFailure, say: Say
 }
 
 function replayCommand(options: SimulateOptions, { seed }: SweepCase): string {
-  const what =
-    options.scenario === undefined ? `${options.epochs ? "--epochs " : ""}--seed ${seed}` : `--scenario ${quoted(options.scenario)}`;
+  const family = options.epochs ? "--epochs " : options.attacks ? "--attacks " : "";
+  const what = options.scenario === undefined ? `${family}--seed ${seed}` : `--scenario ${quoted(options.scenario)}`;
   const finality = options.finality === "fast" ? ["--finality fast"] : [];
   const commit = commitOf();
   return `npm run simulate -- ${[...moduleArguments(options), ...finality, what].join(" ")}${options.signatures === "bls" ? " --bls" : ""}${commit === undefined ? "" : `   # at commit ${commit}`}`;

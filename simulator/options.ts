@@ -5,6 +5,7 @@ import { CommandFailure } from "../node/command/failure.ts";
 import { helpOf, readOptions } from "../node/command/options.ts";
 import type { SignatureTier } from "./cluster/world.ts";
 import { MODULE_OPTIONS, type ModuleOptions, moduleOptionsOf } from "./modules/choice_options.ts";
+import { SPEED_OPTIONS, type SpeedOptions, speedOptionsOf } from "./speed/options.ts";
 
 export interface SimulateOptions extends ModuleOptions {
   /** Seeds from `first` to `last`; with `lastsMs`, from `first` on until the time is over. */
@@ -15,6 +16,10 @@ export interface SimulateOptions extends ModuleOptions {
   readonly story: string | undefined;
   /** Seeds of the family whose validator sets change. */
   readonly epochs: boolean;
+  /** Seeds of the family that checks speed under attack. */
+  readonly attacks: boolean;
+  /** Set for `--search` and `--strategies`. */
+  readonly speed: SpeedOptions | undefined;
   /** With "standard", a scenario keeps what it says itself. */
   readonly finality: "standard" | "fast";
   readonly signatures: SignatureTier;
@@ -42,8 +47,10 @@ export const SIMULATE_OPTIONS = {
     about: "run a scripted scenario of validator set changes or fast finality instead of seeds, or all of them",
   },
   epochs: { type: "boolean", about: "use seeds in which validators join, leave and rotate keys during the faults" },
+  attacks: { type: "boolean", about: "use seeds in which a random attack on a healthy chain must leave half of its speed" },
   finality: { type: "string", value: "standard|fast", about: "fast switches fast finality on in every seed or scenario (standard)" },
   ...MODULE_OPTIONS,
+  ...SPEED_OPTIONS,
   bls: { type: "boolean", about: "use real signatures, encryption and codecs instead of fast test doubles" },
   shrink: { type: "boolean", about: "reduce a failure to a minimal scenario file" },
   minutes: { type: "string", value: "T", about: "run further seeds for this long, such as 30s or 2h; a plain number is minutes" },
@@ -62,6 +69,7 @@ export const SIMULATE_USAGE = helpOf(SIMULATE_OPTIONS, {
     "sealstone simulate --seeds 1000                     # a failure prints its replay command",
     "sealstone simulate --seed 7 --report run.html       # one run as a page",
     "sealstone simulate --scenario my.yaml --shrink",
+    "sealstone simulate --search --minutes 5 > worst.yaml",
     "sealstone simulate --application names.ts --seeds 20",
   ],
   notes: "Exit codes: 0 all passed, 1 usage, 2 environment, 127 the machine crashed, 128 no progress, 129 safety.",
@@ -71,12 +79,18 @@ export const SIMULATE_USAGE = helpOf(SIMULATE_OPTIONS, {
 export function parseSimulateOptions(args: readonly string[]): ParsedSimulateOptions {
   const values = readOptions(args, SIMULATE_OPTIONS);
   if (values.help === true) return { type: "help" };
-  const sources = [values.seed, values.seeds, values.scenario, values.story].filter((value) => value !== undefined);
+  const speed = speedOptionsOf(values);
+  // A search has a seed of its own, and may begin with a scenario.
+  const sources = [speed === undefined ? values.seed : undefined, values.seeds, values.scenario, values.story].filter(
+    (value) => value !== undefined,
+  );
   if (sources.length > 1) throw usage("--seed, --seeds, --scenario and --story exclude each other; give one of them");
-  if (values.scenario !== undefined && values.minutes !== undefined)
+  if (speed === undefined && values.scenario !== undefined && values.minutes !== undefined)
     throw usage("--minutes goes on with further seeds, so it does not go with --scenario");
   if (values.epochs === true && (values.scenario ?? values.story) !== undefined)
     throw usage("--epochs chooses a family of seeds, so it does not go with --scenario or --story");
+  if (values.attacks === true && (values.scenario ?? values.story ?? values.epochs) !== undefined)
+    throw usage("--attacks chooses a family of seeds, so it does not go with --scenario, --story or --epochs");
   if (values.story !== undefined && (values.application ?? values.module) !== undefined)
     throw usage("--application and --module go with seeds or --scenario, not with --story");
   const { finality = "standard" } = values;
@@ -92,6 +106,8 @@ export function parseSimulateOptions(args: readonly string[]): ParsedSimulateOpt
       scenario: values.scenario,
       story: values.story,
       epochs: values.epochs === true,
+      attacks: values.attacks === true,
+      speed,
       finality,
       signatures: values.bls === true ? "bls" : "fast",
       shrink: values.shrink === true,

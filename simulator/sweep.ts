@@ -114,7 +114,7 @@ export function createSweep(options: RunOptions): Sweep {
 }
 
 /** Reports an exception of the run itself as a violation with a seed, so that the sweep continues. */
-function runOrCrash(scenario: Scenario, options: RunOptions): RunResult {
+export function runOrCrash(scenario: Scenario, options: RunOptions): RunResult {
   try {
     return runScenario(scenario, options);
   } catch (error) {
@@ -125,8 +125,8 @@ function runOrCrash(scenario: Scenario, options: RunOptions): RunResult {
 }
 
 /** The most severe failure decides the exit code. */
-function exitCodeOf(failures: readonly SweepFailure[]): number {
-  const kinds = new Set(failures.map(({ violation }) => violation.kind));
+export function exitCodeOf(failures: readonly Pick<RunResult, "violation">[]): number {
+  const kinds = new Set(failures.map(({ violation }) => violation?.kind));
   if (kinds.has("safety")) return EXIT_CODES.safety;
   if (kinds.has("liveness")) return EXIT_CODES.liveness;
   return kinds.has("crash") ? EXIT_CODES.crash : EXIT_CODES.ok;

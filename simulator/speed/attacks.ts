@@ -1,0 +1,131 @@
+/** UA6: draws, varies and simplifies the attack of a scenario. Its Byzantine validators always weigh less than a third. */
+
+import { hasFastFinality } from "../scenario/finality.ts";
+import { createLossBudget } from "../scenario/loss_budget.ts";
+import {
+  BUILDER_STRATEGIES,
+  type BuilderStrategyName,
+  type ByzantineRole,
+  CHAOS_STRATEGIES,
+  FAST_STRATEGIES,
+  OPEN_STRATEGIES,
+  PROPOSER_STRATEGIES,
+  type Scenario,
+  type ScheduleRule,
+  SEALED_STRATEGIES,
+  type StrategyName,
+} from "../scenario/manifest.ts";
+import { createStream, type Stream } from "../trace/streams.ts";
+import { baselineOf } from "./comparison.ts";
+import { CONDITIONS, drawRule, varyRule, withoutCondition } from "./draw_rule.ts";
+import { scenarioOfSetup } from "./setup.ts";
+
+export const HOSTILE_BUILDERS = BUILDER_STRATEGIES.filter((name) => name !== "plain" && name !== "aggressive");
+
+/** What one Byzantine validator does. */
+interface Conduct {
+  readonly roles: readonly Omit<ByzantineRole, "validator">[];
+  readonly rules: readonly ScheduleRule[];
+}
+
+const RULES_MAX = 6;
+const STRATEGIES_MAX = 3;
+
+/** UA4: the scenario of a seed of `--attacks`. */
+export function expandAttackSeed(seed: number, finality: "standard" | "fast"): Scenario {
+  const stream = createStream(seed, "expand/attacks");
+  const setup = { seed, finality, validators: stream.pick([4, 4, 7]), hasSealing: stream.chance(0.3), hasBuilders: stream.chance(0.2) };
+  return { ...drawAttack(scenarioOfSetup(setup), stream), name: `attack seed ${seed}` };
+}
+
+/** Replaces the scenario's attack with a random one, in which all Byzantine validators do the same. */
+export function drawAttack(given: Scenario, stream: Stream): Scenario {
+  const calm = { ...baselineOf(given), name: given.name };
+  const budget = createLossBudget(calm.weights);
+  const validators = stream.shuffled([...calm.weights.keys()]).filter((validator) => budget.take(validator));
+  const roles = stream.chance(0.4) ? [{ strategy: stream.pick(strategiesFor(calm)), chance: 1 }] : [];
+  const rules = Array.from({ length: stream.between(1 - roles.length, 2) }, () => drawRule(calm, stream));
+  const attacked = withConduct(calm, validators, { roles, rules });
+  return stream.chance(0.25) ? varyOutsiders(attacked, stream) : attacked;
+}
+
+/** Changes one thing, for one Byzantine validator or for all. */
+export function varyAttack(scenario: Scenario, stream: Stream): Scenario {
+  const validators = byzantineOf(scenario);
+  if (validators.length === 0) return drawAttack(scenario, stream);
+  if (stream.chance(0.1)) return varyOutsiders(scenario, stream);
+  const one = stream.pick(validators);
+  return withConduct(scenario, stream.chance(0.7) ? validators : [one], varyConduct(conductOf(scenario, one), scenario, stream));
+}
+
+/** The attacks that have one part less, those that lose the most first. */
+export function simplerAttacks(scenario: Scenario): readonly Scenario[] {
+  const validators = byzantineOf(scenario);
+  const calm = baselineOf(scenario);
+  const withoutOutsiders = { ...calm, name: scenario.name, byzantine: scenario.byzantine };
+  const ofValidator = (validator: number): readonly Scenario[] => {
+    const { roles, rules } = conductOf(scenario, validator);
+    const wider = (rule: ScheduleRule): readonly ScheduleRule[] =>
+      CONDITIONS.filter((condition) => rule[condition] !== undefined).map((condition) => withoutCondition(rule, condition));
+    const conducts: readonly Conduct[] = [
+      ...roles.map((_, at) => ({ rules, roles: roles.toSpliced(at, 1) })),
+      ...rules.map((_, at) => ({ roles, rules: rules.toSpliced(at, 1) })),
+      ...rules.flatMap((rule, at) => wider(rule).map((other) => ({ roles, rules: rules.with(at, other) }))),
+    ];
+    const alike = validators.filter((other) => JSON.stringify(conductOf(scenario, other)) === JSON.stringify({ roles, rules }));
+    return alike[0] === validator ? conducts.map((conduct) => withConduct(scenario, alike, conduct)) : [];
+  };
+  return [
+    withoutOutsiders,
+    ...validators.map((validator) => withConduct(scenario, [validator], { roles: [], rules: [] })),
+    ...validators.flatMap(ofValidator),
+  ];
+}
+
+export function withHostileBuilder(scenario: Scenario, strategy: BuilderStrategyName): Scenario {
+  const [first, ...others] = scenario.builders ?? [];
+  return first === undefined ? scenario : { ...scenario, builders: [{ ...first, strategy }, ...others] };
+}
+
+/** Changes what builders and clients do. */
+function varyOutsiders(scenario: Scenario, stream: Stream): Scenario {
+  return withHostileBuilder(scenario, stream.pick(HOSTILE_BUILDERS));
+}
+
+function varyConduct({ roles, rules }: Conduct, scenario: Scenario, stream: Stream): Conduct {
+  if (rules.length > 0 && stream.chance(0.55)) {
+    const at = stream.below(rules.length);
+    if (rules.length > 1 && stream.chance(0.15)) return { roles, rules: rules.toSpliced(at, 1) };
+    return { roles, rules: rules.with(at, varyRule(rules[at] as ScheduleRule, scenario, stream)) };
+  }
+  if (stream.chance(0.65)) return { roles, rules: [...rules, drawRule(scenario, stream)].slice(-RULES_MAX) };
+  const added = { strategy: stream.pick(strategiesFor(scenario)), chance: stream.pick([1, 1, 0.5]) };
+  return { rules, roles: [...roles.filter(({ strategy }) => strategy !== added.strategy), added].slice(-STRATEGIES_MAX) };
+}
+
+const strategiesFor = (scenario: Scenario): readonly StrategyName[] => [
+  ...OPEN_STRATEGIES,
+  ...CHAOS_STRATEGIES.filter((name) => name !== "scheduled"),
+  ...(hasFastFinality(scenario) ? FAST_STRATEGIES : []),
+  ...(scenario.sealing === undefined ? [] : SEALED_STRATEGIES),
+  ...(scenario.builders === undefined ? [] : PROPOSER_STRATEGIES),
+];
+
+const byzantineOf = ({ byzantine }: Scenario): readonly number[] => [...new Set(byzantine.map(({ validator }) => validator))];
+
+function conductOf({ byzantine }: Scenario, validator: number): Conduct {
+  const own = byzantine.filter((role) => role.validator === validator);
+  return {
+    roles: own.filter(({ schedule }) => schedule === undefined).map(({ validator: _, ...role }) => role),
+    rules: own.flatMap(({ schedule = [] }) => schedule),
+  };
+}
+
+function withConduct(scenario: Scenario, validators: readonly number[], { roles, rules }: Conduct): Scenario {
+  const all = rules.length === 0 ? roles : [...roles, { strategy: "scheduled", chance: 1, schedule: rules } as const];
+  const byzantine = [
+    ...scenario.byzantine.filter(({ validator }) => !validators.includes(validator)),
+    ...validators.flatMap((validator) => all.map((role) => ({ validator, ...role }))),
+  ];
+  return { ...scenario, byzantine: byzantine.toSorted((left, right) => left.validator - right.validator) };
+}
