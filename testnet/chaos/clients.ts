@@ -8,6 +8,7 @@ import { messageOf } from "../../node/command/failure.ts";
 import { loadSealingSuite } from "../../node/machine/sealing_suite.ts";
 import type { SimulatedModule } from "../../simulator/module_sim.ts";
 import type { Scenario } from "../../simulator/scenario/manifest.ts";
+import { createSpeedMeter, type Speed, type SpeedMeter } from "../../simulator/speed/meter.ts";
 import type { Fact } from "../../simulator/trace/facts.ts";
 import { createStream } from "../../simulator/trace/streams.ts";
 import { UNREACHABLE } from "../../simulator/workload/answers.ts";
@@ -42,6 +43,8 @@ export interface Clients {
   readonly outstanding: readonly string[];
   /** The first wrong thing that a module's client has read from the nodes, if any. */
   readonly violation: string | undefined;
+  /** UA2. Undefined unless the scenario has `expectSpeed`. */
+  readSpeed(): Speed | undefined;
   stop(): void;
 }
 
@@ -73,7 +76,7 @@ const ASK_AGAIN_MS = 200;
 const REQUEST_DEADLINE_MS = 10_000;
 
 export async function createClients(options: ClientsOptions): Promise<Clients> {
-  const { scenario, genesis, truths, reader, tell } = options;
+  const { scenario, genesis, truths, reader } = options;
   const rpc = createRpcClient();
   const stopped = new AbortController();
   const workload = createWorkload({
@@ -92,6 +95,11 @@ export async function createClients(options: ClientsOptions): Promise<Clients> {
   let isHealed = false;
   let timer: NodeJS.Timeout | undefined;
   const readers = createReaders(workload, options);
+  let meter: SpeedMeter | undefined;
+  const tell = (fact: Fact): void => {
+    meter?.observe(fact);
+    options.tell(fact);
+  };
   const hear = (fact: Fact): void => workload.observe({ ...fact, atUs: fact.atUs - startUs });
 
   async function submit({ client, validator, bytes }: Submission): Promise<void> {
@@ -119,11 +127,13 @@ export async function createClients(options: ClientsOptions): Promise<Clients> {
   return {
     start() {
       startUs = nowUs();
+      meter = scenario.expectSpeed && createSpeedMeter(scenario, startUs);
       readers.start();
       timer = setInterval(() => {
         for (const fact of reader.read(Number.POSITIVE_INFINITY)) {
           if (fact.type === "saved") finalHeight = Math.max(finalHeight, fact.durable.finality.at(-1)?.height ?? 0);
           options.onFact?.(fact);
+          meter?.observe(fact);
           hear(fact);
         }
         const elapsedUs = nowUs() - startUs;
@@ -148,6 +158,7 @@ export async function createClients(options: ClientsOptions): Promise<Clients> {
     get violation() {
       return readers.violations[0];
     },
+    readSpeed: () => meter?.read(),
     stop() {
       stopped.abort();
       readers.stop();

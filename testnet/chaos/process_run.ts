@@ -11,6 +11,7 @@ import { readGenesis } from "../../node/config/genesis_file.ts";
 import type { SimulatedModule } from "../../simulator/module_sim.ts";
 import { probeApplications } from "../../simulator/modules/probe.ts";
 import type { Tally } from "../../simulator/modules/tally.ts";
+import type { Speed } from "../../simulator/speed/meter.ts";
 import { createSealedTruths } from "../../simulator/workload/sealed_truths.ts";
 import { factsOf } from "../cluster.ts";
 import type { ClusterGroup } from "../clusters/group.ts";
@@ -62,6 +63,8 @@ export interface ProcessRunResult {
   readonly findings: readonly Finding[];
   readonly finalHeight: number;
   readonly transactionsFinal: number;
+  /** With `expectSpeed`. */
+  readonly speed?: Speed | undefined;
 }
 
 const LOOK_INTERVAL_MS = 100;
@@ -129,7 +132,7 @@ export async function runProcesses(options: ProcessRunOptions): Promise<ProcessR
     const { findings, ...judged } = audit.conclude(checkedUntilUs);
     output.event({ type: "judged", ...judged, transactions: result.transactionsFinal });
     if (judged.guilty.length > 0) output.say(describeGuilty(judged.guilty));
-    return { ...result, findings: gravestFirst([...findings, ...result.findings, ...findMisread(clients)]) };
+    return { ...result, speed: clients.readSpeed(), findings: gravestFirst([...findings, ...result.findings, ...findMisread(clients)]) };
   } finally {
     clients?.stop();
     await kept.end();

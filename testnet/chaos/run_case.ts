@@ -29,6 +29,7 @@ import { type MemoryUse, memoryOf } from "./report/memory.ts";
 import { createProcessRecorder } from "./report/process_recorder.ts";
 import type { RunRecord } from "./report/record.ts";
 import { createSimulatedRecorder } from "./report/simulated_recorder.ts";
+import { runBesideBaseline } from "./speed.ts";
 
 export interface ScenarioResult {
   readonly name: string;
@@ -185,7 +186,8 @@ async function runReal(
     return (await runProcesses({ ...run, plan: planProcessScenario(scripted, common, chaos), tell })).findings;
   }
   assert(each.plan.ok, "what has no plan was refused before");
-  return (await runProcesses({ ...run, plan: each.plan.plan })).findings;
+  const planned = { ...run, plan: each.plan.plan };
+  return each.scenario.expectSpeed === undefined ? (await runProcesses(planned)).findings : runBesideBaseline(planned, runProcesses);
 }
 
 /** A scenario without a name goes by its file. */
@@ -208,7 +210,7 @@ function simulate(each: ScenarioCase, modules: readonly SimulatedModule[], tally
         expect,
         ...recorder.finish(),
         driver: "simulated",
-        invariants: expect === "break" ? BREAK_INVARIANTS : INVARIANTS,
+        invariants: expect === "break" ? BREAK_INVARIANTS : INVARIANTS.filter((name) => name !== "speed" || scenario.expectSpeed !== undefined),
         violations: violations
           .filter((found) => (found.cluster ?? 0) === cluster)
           .map((found) => ({ ...found, atMs: found.atUs / 1_000, event })),

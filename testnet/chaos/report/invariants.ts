@@ -134,12 +134,14 @@ export const invariantsOf = ({
   builders,
   modules,
   expect,
-}: Pick<Scenario, "sealing" | "builders" | "modules" | "expect">): readonly string[] =>
+  expectSpeed,
+}: Pick<Scenario, "sealing" | "builders" | "modules" | "expect" | "expectSpeed">): readonly string[] =>
   expect === "break"
     ? [...BREAK_INVARIANTS, "allJudged"]
     : [
         ...PROCESS_INVARIANTS,
         ...["outcomes", "conservation", "executedOnce"],
+        ...(expectSpeed === undefined ? [] : ["speed"]),
         ...(modules === undefined ? [] : ["determinism"]),
         ...(builders === undefined ? [] : ["bonds"]),
         ...(sealing === undefined ? [] : ["sealedLane", "sameOpenings", "secrecy", "noCensorship"]),

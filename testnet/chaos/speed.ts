@@ -1,0 +1,33 @@
+/** UA1 on real processes: a scenario with `expectSpeed` first runs without its attack, on a testnet of its own. The two runs share the
+ *  machine with whatever else it does, so a change of that load between them shows in the ratios. */
+
+import { baselineOf, compareSpeed, describeSpeed, findSpeedViolation } from "../../simulator/speed/comparison.ts";
+import { assert } from "../../types/assert.ts";
+import type { Finding } from "../control/conclusion.ts";
+import { planProcesses } from "./plan.ts";
+import { type ProcessRunOptions, type ProcessRunResult } from "./process_run.ts";
+
+/** `run` runs one plan on real processes. Returns the findings of both runs and of their comparison. */
+export async function runBesideBaseline(
+  options: ProcessRunOptions,
+  run: (options: ProcessRunOptions) => Promise<ProcessRunResult>,
+): Promise<readonly Finding[]> {
+  const { plan, modules, output, healNow } = options;
+  const calm = planProcesses(baselineOf(plan.scenario), modules);
+  assert(calm.ok, "a scenario that real processes can run has a baseline that they can run");
+  output.say("first without the attack, to compare the speed");
+  // The report and the events describe only the run under attack.
+  const { tally: _, ...untallied } = options;
+  const before = await run({ ...untallied, plan: calm.plan, output: { ...output, event: () => undefined }, onLook: undefined });
+  if (before.findings.length > 0)
+    return before.findings.map(({ timeMs: _, ...found }) => ({ ...found, detail: `In the run without the attack: ${found.detail}` }));
+  output.say("now with the attack");
+  const { findings, speed } = await run(options);
+  // Ctrl-C has ended a measurement early.
+  if (speed === undefined || before.speed === undefined || healNow?.aborted === true) return findings;
+  const comparison = compareSpeed({ attacked: speed, baseline: before.speed });
+  output.say(`under attack: ${describeSpeed(comparison)}`);
+  output.event({ type: "speed", ...comparison });
+  const violation = findSpeedViolation(comparison, 0);
+  return violation === undefined ? findings : [...findings, { invariant: "speed", kind: "liveness", validators: [], detail: violation.detail }];
+}
