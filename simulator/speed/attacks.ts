@@ -93,7 +93,7 @@ function varyOutsiders(scenario: Scenario, stream: Stream): Scenario {
 }
 
 function varyConduct({ roles, rules }: Conduct, scenario: Scenario, stream: Stream): Conduct {
-  if (rules.length > 0 && stream.chance(0.55)) {
+  if (rules.length > 0 && stream.chance(0.65)) {
     const at = stream.below(rules.length);
     if (rules.length > 1 && stream.chance(0.15)) return { roles, rules: rules.toSpliced(at, 1) };
     return { roles, rules: rules.with(at, varyRule(rules[at] as ScheduleRule, scenario, stream)) };

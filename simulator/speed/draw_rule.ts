@@ -27,9 +27,9 @@ export function drawRule(scenario: Scenario, stream: Stream): ScheduleRule {
 /** Changes one thing: the span by a little, the action, or one condition. */
 export function varyRule(rule: ScheduleRule, scenario: Scenario, stream: Stream): ScheduleRule {
   const { action: _, deltas, ms = 0, copies: __, ...conditions } = rule;
-  if (deltas !== undefined && stream.chance(0.45)) {
-    if (stream.chance(0.4)) return { ...rule, ms: ms + stream.between(-20, 20) };
-    return { ...rule, deltas: Math.max(0, Math.round(100 * deltas + stream.between(-40, 40)) / 100) };
+  if (deltas !== undefined && stream.chance(0.5)) {
+    if (stream.chance(0.3)) return { ...rule, ms: ms + stream.between(-20, 20) };
+    return { ...rule, deltas: Math.max(0, Math.round(100 * deltas + stream.between(-60, 60)) / 100) };
   }
   if (stream.chance(0.2)) return { ...drawEffect(stream), ...conditions };
   const condition = stream.pick(CONDITIONS);

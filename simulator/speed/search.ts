@@ -33,6 +33,8 @@ const CLIMBING_SHARE = 0.8;
 /** Until this share of the budget is used, all attacks are drawn anew. */
 const DRAWING_SHARE = 0.2;
 const RESTART_CHANCE = 0.25;
+/** How often the worst attack is the one that is varied, besides its equal chance with the others. */
+const WORST_CHANCE = 0.5;
 const KEPT_MAX = 4;
 const PART_DISCOUNT = 0.99;
 /** A simpler attack must keep this share of the severity. */
@@ -56,7 +58,7 @@ export function searchAttacks(start: Scenario, options: SearchOptions): SearchRe
   let worst = attempt(start);
   let kept = [worst];
   for (let skipped = 0; spent() < CLIMBING_SHARE && Number.isFinite(worst.severity) && skipped < SKIPPED_MAX; skipped++) {
-    const parent = kept[Math.min(stream.below(kept.length), stream.below(kept.length))] ?? worst;
+    const parent = kept[stream.chance(WORST_CHANCE) ? 0 : stream.below(kept.length)] ?? worst;
     const isDrawn = spent() < DRAWING_SHARE || stream.chance(RESTART_CHANCE);
     const scenario = isDrawn ? drawAttack(start, stream) : varyAttack(parent.scenario, stream);
     if (known.has(JSON.stringify(scenario)) || scenarioMistakes(scenario).length > 0) continue;

@@ -210,7 +210,8 @@ function simulate(each: ScenarioCase, modules: readonly SimulatedModule[], tally
         expect,
         ...recorder.finish(),
         driver: "simulated",
-        invariants: expect === "break" ? BREAK_INVARIANTS : INVARIANTS.filter((name) => name !== "speed" || scenario.expectSpeed !== undefined),
+        invariants:
+          expect === "break" ? BREAK_INVARIANTS : INVARIANTS.filter((name) => name !== "speed" || scenario.expectSpeed !== undefined),
         violations: violations
           .filter((found) => (found.cluster ?? 0) === cluster)
           .map((found) => ({ ...found, atMs: found.atUs / 1_000, event })),

@@ -5,7 +5,7 @@ import { baselineOf, compareSpeed, describeSpeed, findSpeedViolation } from "../
 import { assert } from "../../types/assert.ts";
 import type { Finding } from "../control/conclusion.ts";
 import { planProcesses } from "./plan.ts";
-import { type ProcessRunOptions, type ProcessRunResult } from "./process_run.ts";
+import type { ProcessRunOptions, ProcessRunResult } from "./process_run.ts";
 
 /** `run` runs one plan on real processes. Returns the findings of both runs and of their comparison. */
 export async function runBesideBaseline(
@@ -29,5 +29,7 @@ export async function runBesideBaseline(
   output.say(`under attack: ${describeSpeed(comparison)}`);
   output.event({ type: "speed", ...comparison });
   const violation = findSpeedViolation(comparison, 0);
-  return violation === undefined ? findings : [...findings, { invariant: "speed", kind: "liveness", validators: [], detail: violation.detail }];
+  return violation === undefined
+    ? findings
+    : [...findings, { invariant: "speed", kind: "liveness", validators: [], detail: violation.detail }];
 }

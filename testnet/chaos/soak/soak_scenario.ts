@@ -37,7 +37,8 @@ export function soakScenario({ lastsMs, seed, validators, scenarios }: SoakOptio
     faults.push(...episode.faults.map((fault) => shifted(fault, atMs)));
     atMs += episode.lastsMs;
   }
-  const base = first ?? plain;
+  // A soak has one cluster, and so no baseline to compare its speed with.
+  const { expectSpeed: _, ...base } = first ?? plain;
   const phases = { ...base.phases, faultsMs: lastsMs, settleMsMax: Math.max(SETTLE_MS_MAX, base.phases.settleMsMax) };
   return { ...base, name: `soak, seed ${seed}`, seed, faults, phases };
 }
