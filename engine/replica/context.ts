@@ -116,7 +116,7 @@ export function isRequested(context: Context, type: SyncRequest["type"], blockHa
 }
 
 /** Arms a timer of the replica's own unless it is armed; consensus timers have their own rule. */
-export function armTimer(context: Context, timer: "sync" | "bodies" | "republish" | "lists" | "overdue", afterMs: number): void {
+export function armTimer(context: Context, timer: "sync" | "bodies" | "republish" | "lists" | "overdue" | "relay", afterMs: number): void {
   if (context.armed.has(timer)) return;
   context.armed.add(timer);
   context.outbox.effects.push({ type: "setTimer", timer, afterMs });

@@ -12,6 +12,7 @@ import { considerCatchUp, onBehind, onSyncTimer } from "./blocks/catch_up.ts";
 import { diverge, drainFinalQueue, executeCommitted, queueFinal } from "./blocks/final_flow.ts";
 import { acceptResponse, failRequest } from "./blocks/responses.ts";
 import { fetchVotedBlock } from "./blocks/voted_blocks.ts";
+import { WorkRelay } from "./blocks/work_relay.ts";
 import { acceptBid, isBundleWaiting } from "./builders/bid_flow.ts";
 import { buildBlock, resumeBuild } from "./builders/build_flow.ts";
 import { materialFor, notifyBuildable, opportunityAfter } from "./builders/opportunities.ts";
@@ -43,6 +44,7 @@ class Machine implements Replica {
   /** What waits for consensus within a step. */
   readonly #inputs: ConsensusInput[] = [];
   readonly #context: Context;
+  readonly #workRelay: WorkRelay;
   #isWorkReported = false;
   #isStarted = false;
   /** Admission control asks for each transaction, and only a step changes the answer. */
@@ -50,6 +52,7 @@ class Machine implements Replica {
 
   constructor(options: ReplicaOptions) {
     this.#context = createContext(options, (input) => this.#inputs.push(input));
+    this.#workRelay = new WorkRelay(options.verifyEd25519);
   }
 
   step(input: ReplicaInput, { nowMs, wallMs }: Moment): Step {
@@ -63,6 +66,7 @@ class Machine implements Replica {
     this.#drain();
     this.#advanceSealing();
     this.#notifyWork();
+    this.#workRelay.advance(context, { hasWork: this.#isWorkReported });
     context.blocks.transactionCache.endStep();
     return goOut(context);
   }
@@ -275,7 +279,7 @@ function acceptTimer(context: Context, input: Extract<ReplicaInput, { type: "tim
   else if (timer === "republish") republish(context);
   else if (timer === "opening") onOpeningTimer(context);
   // These only trigger a step; lists are sent and work is reported at the end of every step.
-  else if (timer === "lists" || timer === "overdue") return;
+  else if (timer === "lists" || timer === "overdue" || timer === "relay") return;
   else context.feed({ type: "timer", timer });
 }
 

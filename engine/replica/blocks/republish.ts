@@ -1,5 +1,5 @@
 /** Republishes our clients' pending transactions. Gossip has no acknowledgement, so a transaction published before a link came up would
- *  otherwise wait until we lead. It never republishes for others, and sends at most one batch at a time. */
+ *  otherwise wait until we lead. It never republishes for others (see work_relay.ts), and sends at most one batch at a time. */
 
 import type { ParsedTransaction } from "../../../types/application.ts";
 import type { MonotonicMs, TransactionHash } from "../../../types/ids.ts";

@@ -19,6 +19,7 @@ import { linkOfIndex } from "../epochs/index_mapping.ts";
 import { createGasBudget } from "../offer_flow.ts";
 import { isLanePaused, keyIdAt, NO_KEY } from "../sealing/sealing.ts";
 import { selectUrgent, type UrgentBlock } from "../urgent_flow.ts";
+import { createSolvency } from "./promises.ts";
 
 /** A builder is at most this many proposals ahead of its replica. */
 export const UNPROCESSED_BLOCKS_MAX = 4;
@@ -90,14 +91,16 @@ export function materialFor(context: Context, account: AccountId, opportunity: O
   };
 }
 
-/** FE6: urgent transactions come first, since a proposer refuses a bid without them. */
+/** FE6: urgent transactions come first, since a proposer refuses a bid without them. M7: it also refuses one with many
+ *  that their senders' earlier transactions may leave unpaid, and those would keep all others out of the tail. */
 function tailCandidatesOf(context: Context, block: UrgentBlock): readonly ParsedTransaction[] {
   const urgent = new Set(selectUrgent(context, block).map(({ transaction }) => transaction));
+  const solvency = createSolvency(context, { parentHash: context.blocks.execution.final.blockHash, lane: [] });
   const ordinary = context.pool.select({
     bytesMax: [...urgent].reduce((left, { bytes }) => left - bytes.length, block.bytesMax),
     countMax: block.countMax - urgent.size,
     height: block.height,
-    isExcluded: (hash, transaction) => urgent.has(transaction) || block.isCarried(hash),
+    isExcluded: (hash, transaction) => urgent.has(transaction) || block.isCarried(hash) || solvency.check(transaction) === "later",
   });
   const all = urgent.size === 0 ? ordinary : [...urgent, ...ordinary];
   const takeGas = createGasBudget(context.application.query("gasCounter"));
