@@ -8,9 +8,7 @@ import { isUrgentBatch } from "../../engine/replica/urgent_flow.ts";
 import type { Network } from "../../p2p/interface.ts";
 import type { Application, ParsedTransaction } from "../../types/application.ts";
 import { fees } from "../../types/fees/fees.ts";
-import { BELOW_PRICES } from "../../types/fees/refusals.ts";
 import type { Height, TransactionHash } from "../../types/ids.ts";
-import { feeClassOf } from "../../types/sealing/envelope.ts";
 import { plainReaderOf } from "../../types/transactions/plain.ts";
 import { prebuiltWorker } from "../command/prebuild.ts";
 import type { NodeConfig } from "../config/config.ts";
@@ -24,23 +22,18 @@ import type { SyncClient } from "../network/sync_client.ts";
 import { currentValidators } from "../network/validator_links.ts";
 import type { Logger } from "../operator/logger.ts";
 import { whyNotFinalAt } from "../rpc/diagnostics/why_not_final.ts";
-import {
-  type AdmissionControl,
-  type AdmissionControlOptions,
-  type AdmissionLimits,
-  createAdmissionControl,
-  workOf,
-} from "./admission_control.ts";
+import { type AdmissionControl, type AdmissionControlOptions, type AdmissionLimits, createAdmissionControl } from "./admission_control.ts";
 import { createBatchIngress } from "./batch_ingress.ts";
 import { type ClientBatches, createClientBatches } from "./client_batches.ts";
-import type { Submission } from "./client_queue.ts";
 import { joinAdmissionControls } from "./lane_admission.ts";
 import { startSharedChecks } from "./shared_checks.ts";
 import { createSignatureWorkers, SIGNATURE_WORKER_FILE, type SignatureWorkers } from "./signature_workers.ts";
+import { submissionOf } from "./submission.ts";
 import { createTransactionIngress, type TransactionIngress } from "./transaction_ingress.ts";
 import type { TransactionTracker } from "./transaction_tracker.ts";
 import { UrgentAdmission } from "./urgent_admission.ts";
 import { UrgentChecks } from "./urgent_checks.ts";
+import { weightShareOf } from "./work_rate.ts";
 
 export function startSignatureWorkers(config: NodeConfig, identity: NodeIdentity, log: Logger): SignatureWorkers {
   return createSignatureWorkers({
@@ -61,12 +54,8 @@ function defaultSignatureWorkers(): number {
 const openLimitsOf = ({ application }: Pick<Machine, "application">): AdmissionLimits =>
   application.ledger === undefined ? PAYLOAD_ADMISSION_LIMITS : ADMISSION_LIMITS;
 
-const validatorCountOf = ({ epochs, validators }: Machine): number => (epochs?.machine.validators ?? validators).set.validators.length;
-
-function weightShareOf({ epochs, validators }: Machine, proposer: number): number {
-  const { set } = epochs?.machine.validators ?? validators;
-  return Number(set.validators[proposer]?.weight ?? 0) / set.validators.reduce((sum, { weight }) => sum + Number(weight), 0);
-}
+const validatorsOf = ({ epochs, validators }: Machine) => (epochs?.machine.validators ?? validators).set.validators;
+const validatorCountOf = (machine: Machine): number => validatorsOf(machine).length;
 
 export function createNodeAdmissionControl(machine: Machine, network: Network): AdmissionControl {
   const { replica } = machine;
@@ -78,7 +67,7 @@ export function createNodeAdmissionControl(machine: Machine, network: Network): 
       get validatorCount() {
         return validatorCountOf(machine);
       },
-      weightShareOf: (proposer) => weightShareOf(machine, proposer),
+      weightShareOf: (proposer) => weightShareOf(validatorsOf(machine), proposer),
       deltaMs: () => replica.deltaMs,
       whyNotFinal: () => whyNotFinalAt({ replica: replica.status, ...currentValidators(machine, network.peers) }),
       nowMs: () => performance.now(),
@@ -135,7 +124,8 @@ export function createNodeIngress(parts: {
     workers,
     admissionControl,
     urgent: createUrgentAdmission(machine),
-    submissionOf: (transaction, connection) => submissionOf(machine, transaction, connection),
+    submissionOf: (transaction, connection) =>
+      submissionOf(application.application, transaction, { connection, openLimits: openLimitsOf(machine) }),
     isPending: (hash) => replica.isPending(hash),
     sharesChecks: parts.config.signatures === "shared",
     isFinal: (transaction) =>
@@ -221,27 +211,6 @@ export function createNodeBatchIngress(parts: {
  *  sender has no nonce. */
 function mayBeFinal(application: Application, transaction: ParsedTransaction): boolean {
   return transaction.sender === "" || !application.check(transaction, 0n, "ordered").ok;
-}
-
-/** An offer above the required fee counts only as far as the sender's balance covers it. */
-function submissionOf(machine: Pick<Machine, "application">, transaction: ParsedTransaction, connection: string): Submission | undefined {
-  const { application } = machine.application;
-  const { sender, bytes, sealed, keygen, readinessProof } = transaction;
-  if (keygen !== undefined || readinessProof !== undefined) return undefined;
-  const size = { count: 1, bytes: bytes.length };
-  if (sealed !== undefined)
-    return { client: sender, work: workOf(SEALED_ADMISSION_LIMITS, size), offer: 2 ** feeClassOf(sealed), isSealed: true };
-  const terms = application.query("fees", transaction);
-  const { fee, offered, atFloors = fee } = terms;
-  const mayOutbid = atFloors > 0n && offered >= 2n * atFloors;
-  const mayBePricedOut = terms.atFloors !== undefined && offered >= atFloors;
-  const checked = mayOutbid || mayBePricedOut ? application.check(transaction, offered - fee) : undefined;
-  return {
-    client: sender === "" ? connection : sender,
-    work: workOf(openLimitsOf(machine), size),
-    offer: mayOutbid && checked?.ok === true ? Number(offered / atFloors) : 1,
-    isPricedOut: checked?.ok === false && checked.refusal === BELOW_PRICES,
-  };
 }
 
 const highestOf = (heights: readonly Height[]): Height | undefined =>

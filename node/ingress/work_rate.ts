@@ -95,6 +95,11 @@ export function createWorkRate(options: WorkRateOptions): WorkRate {
   };
 }
 
+/** It is 0 for the proposer of an earlier epoch's block whose index the set no longer has. */
+export function weightShareOf(validators: readonly { readonly weight: number }[], proposer: number): number {
+  return (validators[proposer]?.weight ?? 0) / validators.reduce((sum, { weight }) => sum + weight, 0);
+}
+
 function turnsOf(samples: readonly FinalBlocks[], { weightShareOf }: WorkRateOptions): readonly Turns[] {
   const byProposer = new Map<number, Turns>();
   for (const { proposer, count, work, ms } of samples) {

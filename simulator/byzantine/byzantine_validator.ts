@@ -19,6 +19,7 @@ export interface ByzantineMachine {
   ): readonly Outgoing[];
   incoming(message: WireMessage, from: ValidatorIndex): readonly WireMessage[];
   persisted(durable: Durable): Durable | undefined;
+  submitted(transactions: readonly Uint8Array[]): void;
   viewEntered(view: number): void;
   /** Returns undefined if the validator takes part in the DKG honestly. */
   keygenCheat(): KeygenCheat | undefined;
@@ -88,6 +89,9 @@ export function createByzantineValidator(parts: ByzantineParts): ByzantineMachin
       if (sealing === undefined) return undefined;
       for (const { strategy, context } of roles) if (strategy.onKeygen !== undefined) return strategy.onKeygen(sealing.suite, context);
       return undefined;
+    },
+    submitted(transactions) {
+      for (const { strategy, context } of roles) strategy.onSubmit?.(transactions, context);
     },
     viewEntered(view) {
       for (const { strategy, context } of roles) strategy.onView?.(view, context);

@@ -57,8 +57,10 @@ import { createSyncLies } from "./sync_lies.ts";
 import { createToggledClaims } from "./toggled_claims.ts";
 import { createUnbidBundle } from "./unbid_bundle.ts";
 import { createUncertifiedParent } from "./uncertified_parent.ts";
+import { createUncheckedBatches } from "./unchecked_batches.ts";
 import { createVoteWithholding } from "./vote_withholding.ts";
 import { createWithheldCommits } from "./withheld_commits.ts";
+import { createWorkForFollowers } from "./work_for_followers.ts";
 import { createWrongCommits } from "./wrong_commits.ts";
 import { createWrongSeeds } from "./wrong_seeds.ts";
 import { createWrongStateRoot } from "./wrong_state_root.ts";
@@ -116,6 +118,8 @@ export const STRATEGY_FACTORIES: Readonly<Record<StrategyName, StrategyFactory>>
   wrongCommits: createWrongCommits,
   lyingChecker: createLyingChecker,
   silentChecker: createSilentChecker,
+  uncheckedBatches: createUncheckedBatches,
+  workForFollowers: createWorkForFollowers,
   scheduled: createScheduled,
   fastVoteAndTimeout: createFastVoteAndTimeout,
   keepEverything: createKeepEverything,

@@ -87,6 +87,8 @@ export interface Strategy {
   onPersist?(durable: Durable, context: ByzantineContext): Durable | undefined;
   /** Called at each start, before the replica runs. Returns the validator's behaviour in the DKG, which is honest by default. */
   onKeygen?(suite: SealingSuite, context: ByzantineContext): KeygenCheat;
+  /** A client's request has arrived, and admission control has not seen it yet. Only simulated validators call it. */
+  onSubmit?(transactions: readonly Uint8Array[], context: ByzantineContext): void;
   /** When a view is entered. */
   onView?(view: number, context: ByzantineContext): void;
 }

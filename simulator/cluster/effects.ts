@@ -5,6 +5,7 @@ import type { SharedChecks } from "../../engine/mempool/shared_checks.ts";
 import type { Replica, ReplicaEffect, ReplicaInput, ReplicaSnapshot, TransactionSource } from "../../engine/replica/interface.ts";
 import { findSeed } from "../../engine/sealing/opening/validate.ts";
 import type { LatestMessages } from "../../node/driver/latest_messages.ts";
+import type { AdmissionRequest } from "../../node/ingress/admission_control.ts";
 import { createBatchIngress } from "../../node/ingress/batch_ingress.ts";
 import { createClientBatches } from "../../node/ingress/client_batches.ts";
 import type { Store } from "../../storage/interface.ts";
@@ -22,6 +23,7 @@ import type { Ballot } from "../../types/votes/vote.ts";
 import type { ByzantineMachine } from "../byzantine/byzantine_validator.ts";
 import { nodeCountOf } from "../scenario/check.ts";
 import type { WireMessage } from "../trace/facts.ts";
+import { createSimulatedAdmission, type SimulatedAdmission } from "./admission.ts";
 import type { Host } from "./host.ts";
 import { createSimulatedRuns } from "./proposal_runs.ts";
 import type { Requests } from "./requests.ts";
@@ -49,7 +51,7 @@ export interface EffectsParts {
   readonly latest: LatestMessages;
   readonly requests: Requests;
   readonly replica: Replica;
-  readonly application: Pick<Application, "query"> | undefined;
+  readonly application: Pick<Application, "query" | "check"> | undefined;
   readonly store: Pick<Store, "locate" | "boundary">;
   /** This validator's share of the live key, if it has one. */
   readonly secretShare: () => Uint8Array | undefined;
@@ -72,7 +74,7 @@ const UNKNOWN_KEY: Refusal = { code: "wrongSealingKey", canRetry: false, advice:
 const NO_KEY: Refusal = { code: "noSealingKey", canRetry: true, advice: "ask for the sealing key in a moment" };
 const BAD_SEAL: Refusal = { code: "badSeal", canRetry: false, advice: "seal again" };
 const BAD_SIGNATURE: Refusal = { code: "badSignature", canRetry: false, advice: "sign it with the sender's key" };
-const UNCONTROLLED = { arrivedAtMs: 0, admissionRequest: { enter: () => undefined }, connection: "" };
+const UNCONTROLLED: AdmissionRequest = { enter: () => undefined };
 
 export function createEffects(parts: EffectsParts): Effects {
   const { index: validator, host, byzantineValidator, replica } = parts;
@@ -163,23 +165,26 @@ export function createEffects(parts: EffectsParts): Effects {
     penalize,
   });
 
-  const clientBatches = clientBatchesOf(parts, isKnownAt);
+  const admission = createSimulatedAdmission(parts);
+  const clientBatches = clientBatchesOf(parts, { isKnown: isKnownAt, admission });
 
   function fromClient(transactions: readonly Uint8Array[], client: number): void {
     const answer = (hash: TransactionHash | undefined, refusal: Refusal | undefined): void =>
       host.emit({ type: "answered", atUs: host.scheduler.nowUs, validator, client, hash, refusal });
+    byzantineValidator?.submitted(transactions);
+    const admissionRequest = admission?.control.admissionRequest() ?? UNCONTROLLED;
     if (!clientBatches.takes(transactions)) {
-      for (const bytes of transactions) admitAlone(bytes, client, answer);
+      for (const bytes of transactions) admitAlone(bytes, { client, admissionRequest }, answer);
       return;
     }
-    clientBatches.admit(transactions, UNCONTROLLED, (results) => {
+    clientBatches.admit(transactions, { arrivedAtMs: 0, admissionRequest, connection: `${client}` }, (results) => {
       for (const { hash, refusal } of results) answer(hash, refusal);
     });
   }
 
   function admitAlone(
     bytes: Uint8Array,
-    client: number,
+    { client, admissionRequest }: { readonly client: number; readonly admissionRequest: AdmissionRequest },
     answer: (hash: TransactionHash | undefined, refusal: Refusal | undefined) => void,
   ): void {
     const parsed = host.transactions.parse(bytes);
@@ -191,6 +196,8 @@ export function createEffects(parts: EffectsParts): Effects {
     if (error !== undefined) return answer(hash, error);
     const clients = waiting.get(hash);
     if (clients !== undefined) return void clients.push(client);
+    const closed = admission?.enter(parsed.transaction, admissionRequest);
+    if (closed !== undefined) return answer(hash, closed);
     waiting.set(hash, [client]);
     parts.input({ type: "transactions", source: { type: "client" }, transactions: [withOwnShare(parsed.transaction)] });
   }
@@ -220,6 +227,7 @@ export function createEffects(parts: EffectsParts): Effects {
 
   function onAdmitted(hash: TransactionHash, verdict: Refusal | undefined): void {
     const refusal = verdict?.code === "duplicate" ? undefined : verdict;
+    admission?.leave(hash, refusal);
     for (const client of waiting.get(hash) ?? [])
       host.emit({ type: "answered", atUs: host.scheduler.nowUs, validator, client, hash, refusal });
     waiting.delete(hash);
@@ -242,8 +250,9 @@ export function createEffects(parts: EffectsParts): Effects {
           }
           return;
         case "signingStop":
-        case "executed":
           return;
+        case "executed":
+          return admission?.noteExecuted([effect.block]);
         case "epochBegan":
           return onEpoch(effect);
         case "spreadBoundary":
@@ -278,12 +287,14 @@ export function createEffects(parts: EffectsParts): Effects {
         case "batchAdmitted":
           return clientBatches.onAdmitted(effect.requestId, effect.refusals);
         case "dropped":
+          admission?.control.noteDropped(effect.hash);
           return host.emit({ atUs: host.scheduler.nowUs, validator, ...effect });
         case "ordered":
         case "opened":
         case "validated":
           return host.emit({ atUs: host.scheduler.nowUs, validator, ...effect });
         case "finalized":
+          admission?.noteExecuted(effect.blocks);
           host.emit({ atUs: host.scheduler.nowUs, validator, ...effect });
           return stopIfModulesAreMissing(effect.blocks.at(-1)?.header.height ?? 0);
         case "snapshotDue":
@@ -317,12 +328,18 @@ export function createEffects(parts: EffectsParts): Effects {
   };
 }
 
-/** SP2: the same as in real nodes, without admission control. */
-function clientBatchesOf({ host, input }: EffectsParts, isKnown: (hashes: HashColumn, position: number) => boolean) {
+/** SP2: the same as in real nodes. */
+function clientBatchesOf(
+  { host, input }: EffectsParts,
+  {
+    isKnown,
+    admission,
+  }: { readonly isKnown: (hashes: HashColumn, position: number) => boolean; readonly admission: SimulatedAdmission | undefined },
+) {
   return createClientBatches({
     plain: host.transactions.plain,
     isKnown,
-    admissionControl: { leave: () => undefined, noteWaiting: () => undefined },
+    admissionControl: admission?.control ?? { leave: () => undefined, noteWaiting: () => undefined },
     submit: input,
     onAccepted: () => undefined,
     admissionsMax: Number.POSITIVE_INFINITY,

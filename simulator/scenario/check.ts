@@ -85,7 +85,9 @@ function stateSyncMistakes({ protocol, weights, sealing, expectStateSync = [] }:
   return mistakes;
 }
 
-function workloadMistakes({ workload: { clients, perSecond, burst, mix }, phases }: Scenario): Mistake[] {
+function workloadMistakes({ workload: { clients, perSecond, burst, squatter, mix }, phases, application }: Scenario): Mistake[] {
+  if (squatter !== undefined && application !== "ledger")
+    return [{ path: "workload.squatter", message: "asks for the ledger: must be left out" }];
   if (burst !== undefined && burst.atMs + burst.forMs > phases.faultsMs)
     return [{ path: "workload.burst", message: `must lie within the fault phase: it ends after ${phases.faultsMs}` }];
   const isIdle = clients === 0 || perSecond === 0;

@@ -20,7 +20,7 @@ import type {
 /** No spaces inside a value, except in the name, which is quoted. */
 export function describeScenario(scenario: Scenario): string {
   const { protocol, workload, phases, weights } = scenario;
-  const { burst } = workload;
+  const { burst, squatter } = workload;
   const mix = Object.entries(workload.mix).filter(([, share]) => share > 0);
   const pairs: readonly (readonly [string, string | number])[] = [
     ["name", JSON.stringify(scenario.name)],
@@ -59,6 +59,8 @@ export function describeScenario(scenario: Scenario): string {
     ["clients", workload.clients],
     ["perSecond", workload.perSecond],
     ...(burst === undefined ? [] : [["burst", `${burst.perSecond}@${burst.atMs}ms+${burst.forMs}ms`] as const]),
+    ...(squatter === undefined ? [] : [["squatter", `${squatter.accounts}@${squatter.perSecond}`] as const]),
+    ...(workload.admissionControl === true ? [["admissionControl", "on"] as const] : []),
     ["mix", mix.map(([kind, share]) => `${kind}:${share}`).join(",") || "none"],
     ["faults", `[${scenario.faults.map(faultText).join(";")}]`],
     ["byzantine", `[${scenario.byzantine.map(byzantineText).join(";")}]`],

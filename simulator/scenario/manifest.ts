@@ -264,6 +264,10 @@ export interface Workload {
   readonly perSecond: number;
   /** A different rate for a limited time. */
   readonly burst?: { readonly atMs: number; readonly forMs: number; readonly perSecond: number };
+  /** CW6: a hostile client with so many accounts, which offers so many transactions per second while its nonce windows have room. */
+  readonly squatter?: { readonly accounts: number; readonly perSecond: number };
+  /** Simulated validators run the node's admission control, as real ones always do. A squatter implies it. */
+  readonly admissionControl?: boolean;
   /** With the null application: each arrival is one request of so many payloads of this size. Otherwise it is one small payload. */
   readonly request?: { readonly count: number; readonly bytes: number };
   /** Relative shares of what clients send; see simulator/workload. */

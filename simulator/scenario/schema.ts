@@ -172,6 +172,10 @@ const workloadSchema = strict({
   burst: renamed({ at: time, for: time, perSecond: integer(1, 100_000) }, { at: "atMs", for: "forMs" })
     .transform(({ at: atMs, for: forMs, perSecond }) => ({ atMs, forMs, perSecond }))
     .exactOptional(),
+  squatter: strict({ accounts: integer(1, 256).default(8), perSecond: integer(1, 100_000).default(1_000) })
+    .describe("A hostile client whose transfers wait for many blocks and fail. It obeys refusals.")
+    .exactOptional(),
+  admissionControl: z.boolean().describe("Simulated validators run the node's admission control. A squatter implies it.").exactOptional(),
   request: strict({ count: integer(1, 64), bytes: integer(16, 1_024) })
     .describe("With the null application, each arrival is one request of so many payloads of this size.")
     .exactOptional(),

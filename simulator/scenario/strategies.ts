@@ -44,6 +44,8 @@ export const CHAOS_STRATEGIES = [
   "lyingChecker",
   "silentChecker",
   "starvedCommits",
+  "uncheckedBatches",
+  "workForFollowers",
   "scheduled",
 ] as const;
 

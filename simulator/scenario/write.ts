@@ -81,10 +81,12 @@ function matrixOf({ regions, roundTripMs }: LatencyMatrix): unknown {
   return isSame({ regions, roundTripMs }, SMALL_MATRIX) ? SMALL_MATRIX_NAME : { regions, roundTripMs };
 }
 
-function workloadOf({ clients, perSecond, burst, request, mix }: Workload): Plain {
+function workloadOf({ clients, perSecond, burst, squatter, admissionControl, request, mix }: Workload): Plain {
   const scalars = {
     ...without({ clients, perSecond }, { ...DEFAULT_WORKLOAD }),
     ...(burst === undefined ? {} : { burst: { ...burst } }),
+    ...(squatter === undefined ? {} : { squatter: { ...squatter } }),
+    ...(admissionControl === undefined ? {} : { admissionControl }),
     ...(request === undefined ? {} : { request: { ...request } }),
   };
   const inOrder = Object.fromEntries(Object.keys(NO_MIX).map((kind) => [kind, mix[kind as keyof typeof mix]]));

@@ -31,7 +31,9 @@ export function baselineOf(scenario: Scenario): Scenario {
   const builders = scenario.builders?.map((builder) =>
     builder.strategy === "aggressive" ? builder : { ...builder, strategy: "plain" as const },
   );
-  return { ...scenario, name: "baseline", byzantine: [], ...(builders && { builders }) };
+  const { squatter, ...honest } = scenario.workload;
+  const workload = squatter === undefined ? honest : { ...honest, admissionControl: true };
+  return { ...scenario, name: "baseline", byzantine: [], workload, ...(builders && { builders }) };
 }
 
 export function compareSpeed({ attacked, baseline }: Pick<SpeedComparison, "attacked" | "baseline">): SpeedComparison {

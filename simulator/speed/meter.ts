@@ -4,6 +4,7 @@ import type { TransactionHash } from "../../types/ids.ts";
 import type { Scenario } from "../scenario/manifest.ts";
 import type { Fact, FactOf } from "../trace/facts.ts";
 import { isEnvelope } from "../workload/envelope_bytes.ts";
+import { SQUATTER_CLIENT } from "../workload/squatter.ts";
 
 export interface Speed {
   readonly blocksPerSecond: number;
@@ -41,8 +42,8 @@ export function createSpeedMeter(scenario: Scenario, startUs = 0): SpeedMeter {
   const followed = new Map<TransactionHash, Followed>();
   let [height, blocks, lastUs] = [0, 0, 0];
 
-  function onSubmitted({ atUs, hash, bytes }: FactOf<"submitted">): void {
-    if (hash === undefined || atUs >= untilUs || followed.has(hash)) return;
+  function onSubmitted({ atUs, hash, bytes, client }: FactOf<"submitted">): void {
+    if (hash === undefined || client === SQUATTER_CLIENT || atUs >= untilUs || followed.has(hash)) return;
     followed.set(hash, { submittedUs: atUs, isSealed: scenario.sealing !== undefined && isEnvelope(bytes) });
   }
 

@@ -147,7 +147,7 @@ export function workloadGenesis(options: {
   ];
   // Several modules may ask for the venue's keys.
   const feePayers = new Map(parts.flatMap((part) => part.feePayers ?? []).map((actor) => [actor.account, actor]));
-  const rich = [cast.issuer, ...cast.whales, ...spenders, ...cast.builders, ...feePayers.values()];
+  const rich = [cast.issuer, ...cast.whales, ...spenders, ...cast.builders, ...squattersOf(options), ...feePayers.values()];
   const balances = [
     ...rich.map(({ account }) => ({ account, asset: FEE_ASSET, amount: FUNDS })),
     ...cast.clients.map(({ poor }) => ({ account: poor.account, asset: FEE_ASSET, amount: BigInt(feeOf(1)) })),
@@ -208,6 +208,12 @@ export function createCast(options: { readonly scenario: Scenario; readonly ed25
   const searcherStream = createStream(scenario.seed, "searchers' keys");
   const searchers = builders.map(() => ({ main: actor(searcherStream), wild: actor(searcherStream) }));
   return { ...shared, clients, sealers, builders, searchers };
+}
+
+/** The accounts of the scenario's squatter, which own FUNDS of FEE_ASSET. */
+export function squattersOf({ scenario, ed25519 }: { readonly scenario: Scenario; readonly ed25519: Ed25519Keys }): readonly Actor[] {
+  const stream = createStream(scenario.seed, "squatter's keys");
+  return Array.from({ length: scenario.workload.squatter?.accounts ?? 0 }, () => actorOf(ed25519, stream.bytes(32)));
 }
 
 export function actorOf(ed25519: Ed25519Keys, secretKey: Uint8Array): Actor {

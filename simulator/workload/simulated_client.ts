@@ -59,7 +59,7 @@ const AVOIDED_US = 5_000_000;
 /** These codes mean that the validator already has the transaction. */
 const HELD_CODES: ReadonlySet<string> = new Set(["duplicate", "alreadyFinal", "alreadyOrdered"]);
 /** These codes are about the pool, not about the transaction. */
-const OUT_OF_SPACE_CODES: ReadonlySet<string> = new Set(["poolFull", "evicted", "senderLimit"]);
+const OUT_OF_SPACE_CODES: ReadonlySet<string> = new Set(["poolFull", "evicted", "senderLimit", "busy", "standstill"]);
 
 interface Ticket {
   readonly order: Order;

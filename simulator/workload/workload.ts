@@ -14,7 +14,8 @@ import { sendLie, sendOpaqueLie } from "./lies.ts";
 import type { AskValidator, KeyChangeOf, RealNodes, SimulatedNodes, TrafficHooks } from "./module_traffic.ts";
 import { sendHighFee, sendPromised } from "./money_traffic.ts";
 import { type SealedTraffic, type SealingParts, sendSealed } from "./sealed_traffic.ts";
-import { createSimulatedClient, type Order, type Submission } from "./simulated_client.ts";
+import { createSimulatedClient, type Order, type SimulatedClient, type Submission } from "./simulated_client.ts";
+import { startSquatter } from "./squatter.ts";
 import { compose, operation, type Traffic } from "./traffic.ts";
 import { sendDuplicate, sendLinked, sendPend, sendTransfer } from "./valid_traffic.ts";
 
@@ -109,7 +110,8 @@ export function createWorkload(options: WorkloadOptions): Workload {
   registerBuilders(options, traffic);
   const context = { ...options, traffic, sealed, endsAtUs: () => endsAtUs };
   const moduleTraffic = options.modules.flatMap((each) => each.startTraffic?.(context) ?? []);
-  return {
+  const squatter = startSquatter({ ...options, endsAtUs: context.endsAtUs });
+  return withSquatter(squatter, {
     get outstanding() {
       return moduleTraffic.flatMap((each) => each.outstanding?.() ?? []);
     },
@@ -132,6 +134,32 @@ export function createWorkload(options: WorkloadOptions): Workload {
       if (sealed !== undefined && fact.type === "keyLive" && !byzantineValidators.has(fact.validator)) sealed.key = fact.key;
       simulatedClient.observe(fact);
       for (const each of moduleTraffic) each.observe?.(fact);
+    },
+  });
+}
+
+/** The squatter has a client of its own, so that what it keeps open holds back no honest client. */
+function withSquatter(squatter: SimulatedClient | undefined, honest: Workload): Workload {
+  if (squatter === undefined) return honest;
+  return {
+    ...honest,
+    get outstanding() {
+      return honest.outstanding;
+    },
+    get nextDueUs() {
+      const times = [honest.nextDueUs, squatter.nextDueUs].filter((atUs) => atUs !== undefined);
+      return times.length === 0 ? undefined : Math.min(...times);
+    },
+    get isSettled() {
+      return honest.isSettled && squatter.isIdle;
+    },
+    get openCount() {
+      return honest.openCount + squatter.openCount;
+    },
+    due: (atUs) => [...honest.due(atUs), ...squatter.due(atUs)],
+    observe(fact) {
+      honest.observe(fact);
+      squatter.observe(fact);
     },
   };
 }

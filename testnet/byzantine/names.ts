@@ -13,6 +13,8 @@ const LATER_STRATEGIES: readonly StrategyName[] = [
   "lyingChecker",
   "silentChecker",
   "starvedCommits",
+  "uncheckedBatches",
+  "workForFollowers",
   "scheduled",
   ...FAST_STRATEGIES,
 ];

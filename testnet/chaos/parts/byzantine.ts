@@ -3,7 +3,7 @@
 import type { ByzantineRole, Scenario, StrategyName } from "../../../simulator/scenario/manifest.ts";
 import { typedName } from "../../byzantine/names.ts";
 import type { FaultCommand } from "../../control/commands.ts";
-import type { ScenarioPart } from "./part.ts";
+import { obstacleIf, type ScenarioPart } from "./part.ts";
 
 /** These strategies cheat in the distributed key generation, which real validators begin before they can receive a command. */
 const TOO_LATE: readonly StrategyName[] = ["keygenCheating", "absentCheating"];
@@ -13,7 +13,10 @@ export const byzantinePart: ScenarioPart = {
     byzantine.flatMap(({ strategy }, index) =>
       TOO_LATE.includes(strategy)
         ? [`byzantine[${index}].strategy: ${strategy} cheats while the sealing key is made, before it can begin`]
-        : [],
+        : obstacleIf(
+            strategy === "uncheckedBatches",
+            `byzantine[${index}].strategy: ${strategy} acts on requests, which only the simulator shows it`,
+          ),
     ),
   setup: ({ byzantine }) => [...rolesByValidator(byzantine)].map(([validator, roles]) => commandOf(validator, roles)),
 };
