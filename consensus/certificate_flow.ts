@@ -89,8 +89,6 @@ function acceptCertificate(machine: Machine, certificate: Certificate): void {
 /** R4: leave the view at once; the commit vote follows when the block is held and valid. */
 function onQuorum(machine: Machine, certificate: Certificate): void {
   const { ballot } = certificate;
-  const isCurrent = ballot.view === machine.view;
-  if (isCurrent) machine.pacemaker.noteQuorum(machine.nowMs);
   machine.pacemaker.noteProgress(machine.nowMs);
   if (ballot.view >= (machine.certificates.highestQuorum?.ballot.view ?? 0))
     machine.pacemaker.noteHighestQuorum({ isFast: ballot.kind === "fastVote", nowMs: machine.nowMs });

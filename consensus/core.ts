@@ -10,7 +10,7 @@ import { finalizeCertified, onSynced } from "./finality.ts";
 import type { Consensus, ConsensusEffect, ConsensusInput, ConsensusOptions, ConsensusStatus, ConsensusTimer } from "./interface.ts";
 import { castKeeps } from "./keep_flow.ts";
 import { isCheckPostponed, proveAll, proveHeight } from "./link_finality.ts";
-import { armTimer, bestParentOf, canSign, emit, leaderUnder, type Machine, unfinalHeightsOf } from "./machine.ts";
+import { armTimer, bestParentOf, canSign, emit, leaderUnder, type Machine, restartViewTimers, unfinalHeightsOf } from "./machine.ts";
 import { resumeSigning } from "./own_signatures.ts";
 import { aheadByMs } from "./proposal_check.ts";
 import { onAncestors, onBodyChecked, onFetchedBlock, onProposal, onVotedBlock } from "./proposal_flow.ts";
@@ -118,7 +118,7 @@ function isBeforeGenesis(machine: Machine): boolean {
   const earlyMs = root.height === Height.ZERO ? aheadByMs(root.timeMs, machine.wallMs) : 0;
   machine.isAwaitingGenesis = earlyMs > 0;
   if (root.height === Height.ZERO) {
-    machine.pacemaker.enterView({ nowMs: machine.nowMs, isLost: false });
+    restartViewTimers(machine);
     machine.shouldTimeOut = false;
   }
   if (earlyMs > 0) armTimer(machine, "propose", lookAgainMs(machine, earlyMs));

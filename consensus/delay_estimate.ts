@@ -1,5 +1,5 @@
-/** Δ, the assumed bound on message delay, follows what is measured: the time from when a proposal was due (or seen, if
- *  earlier) to its QC. Smoothed mean plus four deviations (Jacobson and Karels 1988, RFC 6298), within configured bounds. */
+/** The delay of one leader's views: the time from when a proposal was due (or seen, if earlier) to its QC. Smoothed mean plus four
+ *  deviations (Jacobson and Karels 1988, RFC 6298), within configured bounds. `leader_times.ts` makes Δ of all leaders' estimates (LT1). */
 
 export interface DelayEstimate {
   /** Undefined until something was measured. */
@@ -21,7 +21,11 @@ export const INITIAL_DELTA_FACTOR = 4;
 export function measureDelay(estimate: DelayEstimate, sampleMs: number, bounds: DelayBounds): DelayEstimate {
   if (sampleMs < 0) return estimate;
   const sample = Math.min(sampleMs, bounds.deltaMsMax);
-  if (estimate.meanMs === undefined) return { meanMs: sample, deviationMs: sample / 2 };
+  if (estimate.meanMs === undefined) {
+    // One sample says nothing of the deviation, so the guess does not take the estimate above its starting value.
+    const headroomMs = Math.max(0, deltaMsOf(NO_ESTIMATE, bounds) - sample);
+    return { meanMs: sample, deviationMs: Math.min(sample / 2, headroomMs / 4) };
+  }
   const deviationMs = (3 * estimate.deviationMs + Math.abs(sample - estimate.meanMs)) / 4;
   return { meanMs: (7 * estimate.meanMs + sample) / 8, deviationMs };
 }
@@ -33,9 +37,9 @@ export function deltaMsOf(estimate: DelayEstimate, bounds: DelayBounds): number 
   return Math.min(deltaMsMax, Math.max(deltaMsMin, Math.ceil(wanted)));
 }
 
-/** Δ doubled for each view lost in a row, up to its upper bound: long outages make views longer, never endless. */
-export function backedOffDeltaMs(deltaMs: number, consecutiveTimeouts: number, bounds: DelayBounds): number {
-  return Math.min(bounds.deltaMsMax, deltaMs * 2 ** Math.min(consecutiveTimeouts, BACK_OFF_DOUBLINGS_MAX));
+/** LT2: Δ doubled so many times, up to its upper bound: long outages make views longer, never endless. */
+export function backedOffDeltaMs(deltaMs: number, doublings: number, bounds: DelayBounds): number {
+  return Math.min(bounds.deltaMsMax, deltaMs * 2 ** Math.min(doublings, BACK_OFF_DOUBLINGS_MAX));
 }
 
 const BACK_OFF_DOUBLINGS_MAX = 16;

@@ -11,7 +11,7 @@ import { proposalSigningBytes } from "../types/votes/signing.ts";
 import { isQuorum } from "../types/votes/validator_set.ts";
 import { absorbCertificate } from "./certificate_flow.ts";
 import type { ConsensusOptions } from "./interface.ts";
-import { emit, finalViewOf, type Machine, penalize, weightOf } from "./machine.ts";
+import { emit, finalViewOf, type Machine, penalize, restartViewTimers, weightOf } from "./machine.ts";
 import { noteOwnProposal } from "./own_signatures.ts";
 import { castAgain } from "./resend.ts";
 import { onOwnVote } from "./vote_flow.ts";
@@ -67,7 +67,7 @@ function verifyHeldSignatures(
 /** Ends the check once a quorum has reported and we have caught up with the reports. The view then starts, and earlier signatures are
  *  resent. */
 export function endDoubleSignCheck(machine: Machine): void {
-  const { doubleSignCheck, self, options, pacemaker, nowMs } = machine;
+  const { doubleSignCheck, self, options } = machine;
   if (doubleSignCheck.isOver || self === undefined) return;
   if (doubleSignCheck.finalView === undefined) {
     if (!isQuorum(weightOf(machine, [self, ...doubleSignCheck.responses.keys()]), options.validators.totalWeight)) return;
@@ -77,7 +77,7 @@ export function endDoubleSignCheck(machine: Machine): void {
   doubleSignCheck.isOver = true;
   // R17: the operator's permission to resume applied to this start only.
   if (machine.stop === undefined) machine.resumption = undefined;
-  pacemaker.enterView({ nowMs, isLost: false });
+  restartViewTimers(machine);
   castAgain(machine);
 }
 

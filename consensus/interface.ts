@@ -196,6 +196,15 @@ export interface AwaitedVotes {
   readonly from: readonly ValidatorIndex[];
 }
 
+/** What this node has measured of a validator as leader. */
+export interface LeaderStatus {
+  readonly validator: ValidatorIndex;
+  /** LT1: the smoothed time from when its proposal is due to the QC. Undefined until one of its views was measured. */
+  readonly delayMs: number | undefined;
+  /** LT3: it has used up its time budget in this period or the one before, and loses turns. */
+  readonly isSlow: boolean;
+}
+
 /** The state of consensus for operators and the RPC, with what it waits for when there is no progress. */
 export interface ConsensusStatus {
   readonly epoch: Epoch;
@@ -205,6 +214,9 @@ export interface ConsensusStatus {
   readonly finalView: View;
   readonly highestCertifiedView: View;
   readonly deltaMs: number;
+  /** LT4: how long the current view's leader has for its proposal, once that is due. */
+  readonly proposalWaitMs: number;
+  readonly leaders: readonly LeaderStatus[];
   readonly consecutiveTimeouts: number;
   /** Validators whose vote, commit vote or timeout we hold for recent views. */
   readonly heardFrom: readonly ValidatorIndex[];

@@ -183,11 +183,18 @@ export function enterView(
   machine.votes.forgetWhere((old) => isViewOver(machine, old));
   for (const old of machine.earlyKeeps.keys()) if (old < view) machine.earlyKeeps.delete(old);
   machine.seen.prune(View.of(Math.max(0, view - SEEN_VIEWS_MAX)));
-  machine.pacemaker.enterView({ nowMs: machine.nowMs, isLost: by === "TC" || by === "KC", isProposalDue: by === "KC" });
+  const leader = leaderOfView(machine);
+  machine.pacemaker.enterView({ nowMs: machine.nowMs, view, leader, by });
+  if (machine.pacemaker.turn.isSkipped) machine.shouldTimeOut = true;
   if (by !== "QC" || !isFastCertificate(machine, certificate)) persist(machine, view, { admittedBy: certificate });
   else if (machine.self !== undefined) machine.records.add(view, { admittedBy: certificate });
-  emit(machine, { type: "enteredView", view, by, leader: leaderOfView(machine) });
+  emit(machine, { type: "enteredView", view, by, leader });
   if (machine.tree.ofView(view).length > 0) machine.pacemaker.noteProposal(machine.nowMs);
+}
+
+/** The waits of the current view begin now. */
+export function restartViewTimers(machine: Machine): void {
+  machine.pacemaker.enterView({ nowMs: machine.nowMs, view: machine.view, leader: leaderOfView(machine), by: "start" });
 }
 
 const isFastCertificate = ({ options }: Machine, certificate: Certificate): boolean =>

@@ -1,5 +1,5 @@
 /** Deadlines of a view (R5). A proposal is due when there is work or at the heartbeat. The view times out 2Δ after that without a
- *  proposal, or 3Δ after that with one. Δ is measured, backs off with lost views, and is fixed for a view on entry.
+ *  proposal, or 3Δ after that with one. `leader_times.ts` measures Δ and fixes both waits on entry (LT1 to LT4).
  *
  *  Deadlines are data, and timers only wake the machine. A timer is armed only if none fires early enough, and one that fires too early
  *  is armed again. So a stale timer does nothing, and a busy chain hardly touches its timers (failure 8). All times are monotonic.
@@ -7,9 +7,10 @@
  *  Blocks above the execution lag are empty, and more of them cannot make up for missing commit votes. So the heartbeat slows down as the
  *  unfinalized chain grows. Otherwise a validator that withholds commit votes while another is down could grow that chain without bound. */
 
+import { ValidatorIndex, View } from "../types/ids.ts";
 import { EXECUTION_LAG_MAX } from "../types/limits.ts";
-import { backedOffDeltaMs, type DelayEstimate, deltaMsOf, measureDelay, NO_ESTIMATE } from "./delay_estimate.ts";
-import type { ConsensusConfig, ConsensusTimer } from "./interface.ts";
+import type { ConsensusConfig, ConsensusTimer, LeaderStatus } from "./interface.ts";
+import { LeaderTimes, type Turn, type TurnEnd } from "./leader_times.ts";
 
 /** The resend interval backs off to this multiple. */
 export const RESEND_BACK_OFF_MAX = 8;
@@ -18,17 +19,22 @@ export const UNFINAL_HEIGHTS_PACED = EXECUTION_LAG_MAX;
 export const PACED_HEARTBEAT_MS_MAX = 60_000;
 /** FF14: an idle view proposes this long after the first of a run of fast blocks. That block is empty, so it gets a CC. */
 export const FAST_RUN_MS_MAX = 2_000;
-const PROPOSAL_DELTAS = 2;
-const VIEW_DELTAS = 3;
+
+export interface ViewEntry {
+  readonly nowMs: number;
+  readonly view: View;
+  readonly leader: ValidatorIndex;
+  /** start: no view has ended, and the current one begins anew. */
+  readonly by: TurnEnd["by"] | "start";
+}
 
 export interface Pacemaker {
-  /** `isProposalDue`: also without work, since only a child can make a kept block final (FF8). */
-  enterView(entry: { readonly nowMs: number; readonly isLost: boolean; readonly isProposalDue?: boolean }): void;
+  enterView(entry: ViewEntry): void;
   setWork(isAvailable: boolean, nowMs: number): void;
   /** The first proposal of the view has arrived. */
   noteProposal(nowMs: number): void;
-  /** QC of the current view: measures Δ. */
-  noteQuorum(nowMs: number): void;
+  /** A validator has sent us its own proposal for a view that we have left. */
+  noteLateProposal: LeaderTimes["noteLateProposal"];
   /** A block was certified or finalized: restarts the heartbeat and the resend interval. */
   noteProgress(nowMs: number): void;
   /** The kind of a new highest QC. */
@@ -48,21 +54,22 @@ export interface Pacemaker {
   arm(timer: ConsensusTimer, atMs: number, nowMs: number): number | undefined;
   fired(timer: ConsensusTimer): void;
   readonly deltaMs: number;
+  readonly turn: Turn;
+  readonly leaders: readonly LeaderStatus[];
   readonly consecutiveTimeouts: number;
 }
 
-export function createPacemaker(config: ConsensusConfig): Pacemaker {
-  return new Clockwork(config);
+export function createPacemaker(config: ConsensusConfig, weights: readonly number[]): Pacemaker {
+  return new Clockwork(config, weights);
 }
 
 class Clockwork implements Pacemaker {
   enteredAtMs = 0;
-  /** Δ for the current view. */
-  deltaMs: number;
+  turn: Turn;
   consecutiveTimeouts = 0;
   readonly #config: ConsensusConfig;
   readonly #armed = new Map<ConsensusTimer, number>();
-  #estimate: DelayEstimate = NO_ESTIMATE;
+  readonly #times: LeaderTimes;
   #resendRounds = 0;
   /** The proposal delay for the current view. */
   #proposeDelayMs: number;
@@ -76,20 +83,23 @@ class Clockwork implements Pacemaker {
   /** When the proposal was due or seen, whichever was first; fixed once it is seen. */
   #proposedAtMs: number | undefined;
 
-  constructor(config: ConsensusConfig) {
+  constructor(config: ConsensusConfig, weights: readonly number[]) {
     this.#config = config;
     this.#proposeDelayMs = config.proposeDelayMs;
-    this.deltaMs = deltaMsOf(NO_ESTIMATE, config);
+    this.#times = new LeaderTimes(weights, config);
+    this.turn = this.#times.begin(View.ZERO, ValidatorIndex.of(0));
   }
 
-  enterView({ nowMs, isLost, isProposalDue = false }: Parameters<Pacemaker["enterView"]>[0]): void {
-    const config = this.#config;
-    this.consecutiveTimeouts = isLost ? this.consecutiveTimeouts + 1 : 0;
-    this.deltaMs = backedOffDeltaMs(deltaMsOf(this.#estimate, config), this.consecutiveTimeouts, config);
+  enterView({ nowMs, view, leader, by }: ViewEntry): void {
+    if (by !== "start")
+      this.#times.end(this.turn, { by, sinceMs: this.proposalDueMs, nowMs, hasProposal: this.#proposedAtMs !== undefined });
+    this.turn = this.#times.begin(view, leader);
+    this.consecutiveTimeouts = by === "TC" || by === "KC" ? this.consecutiveTimeouts + 1 : 0;
     this.enteredAtMs = nowMs;
-    this.#proposeDelayMs = config.proposeDelayMs;
+    this.#proposeDelayMs = this.#config.proposeDelayMs;
     this.#proposedAtMs = undefined;
-    this.#isProposalDue = isProposalDue;
+    // FF8: only a child can make a kept block final, so it is due even without work.
+    this.#isProposalDue = by === "KC";
     this.#resendRounds = 0;
   }
 
@@ -102,12 +112,8 @@ class Clockwork implements Pacemaker {
     this.#proposedAtMs ??= Math.min(nowMs, this.proposalDueMs);
   }
 
-  noteQuorum(nowMs: number): void {
-    if (this.#proposedAtMs === undefined) return;
-    const [sampleMs, viewMs] = [nowMs - this.#proposedAtMs, VIEW_DELTAS * this.deltaMs];
-    // A late QC shows that the timeout was too short, but not by how much: it may have waited for a validator that was down.
-    if (sampleMs > viewMs && this.#estimate.meanMs === undefined) this.#estimate = { meanMs: this.deltaMs, deviationMs: 0 };
-    this.#estimate = measureDelay(this.#estimate, Math.min(sampleMs, viewMs), this.#config);
+  noteLateProposal(...late: Parameters<Pacemaker["noteLateProposal"]>): void {
+    this.#times.noteLateProposal(...late);
   }
 
   noteProgress(nowMs: number): void {
@@ -143,7 +149,15 @@ class Clockwork implements Pacemaker {
   }
 
   get deadlineMs(): number {
-    return this.proposalDueMs + this.deltaMs * (this.#proposedAtMs === undefined ? PROPOSAL_DELTAS : VIEW_DELTAS);
+    return this.proposalDueMs + (this.#proposedAtMs === undefined ? this.turn.proposalWaitMs : this.turn.quorumWaitMs);
+  }
+
+  get deltaMs(): number {
+    return this.turn.deltaMs;
+  }
+
+  get leaders(): readonly LeaderStatus[] {
+    return this.#times.status;
   }
 
   get resendDueMs(): number {

@@ -24,6 +24,7 @@ type Arrived = Pick<TreeBlock, "blockHash" | "proposal" | "from"> & { readonly b
 
 export function onProposal(machine: Machine, from: Sender, proposal: Proposal): void {
   const { header } = proposal;
+  if (header.epoch === machine.epoch && isFromProposer(from, header)) machine.pacemaker.noteLateProposal(header, machine.nowMs);
   if (header.epoch !== machine.epoch || header.view <= finalViewOf(machine)) return;
   if (header.proposer >= machine.options.validators.set.validators.length) return penalize(machine, from, "malformedMessage");
   const blockHash = hashHeader(header);

@@ -17,7 +17,7 @@ import { askForSignatures, createDoubleSignCheck } from "./double_sign_check.ts"
 import { type EpochStart, GENESIS_START } from "./epoch_start.ts";
 import type { ConsensusOptions, RecoveredConsensus } from "./interface.ts";
 import type { ScheduleBlock } from "./leader_schedule.ts";
-import { emit, finalViewOf, leaderOfView, type Machine, PAUSES_KEPT_MAX, SEEN_VIEWS_MAX } from "./machine.ts";
+import { emit, finalViewOf, leaderOfView, type Machine, PAUSES_KEPT_MAX, restartViewTimers, SEEN_VIEWS_MAX } from "./machine.ts";
 import { foreignAmong, noteSigners } from "./own_signatures.ts";
 import { createPacemaker } from "./pacemaker.ts";
 import { aheadByMs, createSeenProposals } from "./proposal_check.ts";
@@ -53,7 +53,10 @@ export function createMachine(options: ConsensusOptions): Machine {
     certificates,
     votes: createVoteCollector(options),
     earlyKeeps: new Map(),
-    pacemaker: createPacemaker(options.config),
+    pacemaker: createPacemaker(
+      options.config,
+      validators.set.validators.map(({ weight }) => weight),
+    ),
     seen: createSeenProposals(),
     finalBlocks: scheduleBlocks(recovered, start),
     pendingCommits: new Set(
@@ -97,7 +100,7 @@ export function createMachine(options: ConsensusOptions): Machine {
 export function start(machine: Machine): void {
   assert(!machine.hasStarted, "consensus starts once");
   machine.hasStarted = true;
-  machine.pacemaker.enterView({ nowMs: machine.nowMs, isLost: false });
+  restartViewTimers(machine);
   machine.pacemaker.noteProgress(machine.nowMs);
   machine.pacemaker.noteHighestQuorum({ isFast: machine.admittedBy?.ballot.kind === "fastVote", nowMs: machine.nowMs });
   machine.isAwaitingGenesis = machine.tree.root.height === Height.ZERO && aheadByMs(machine.tree.root.timeMs, machine.wallMs) > 0;

@@ -19,6 +19,8 @@ export function statusOf(machine: Machine): ConsensusStatus {
     finalView: final.view,
     highestCertifiedView: certificates.highestQuorum?.ballot.view ?? View.ZERO,
     deltaMs: pacemaker.deltaMs,
+    proposalWaitMs: pacemaker.turn.proposalWaitMs,
+    leaders: pacemaker.leaders,
     consecutiveTimeouts: pacemaker.consecutiveTimeouts,
     heardFrom: [...machine.lastVoteViews]
       .filter(([, view]) => view >= oldest)

@@ -3,7 +3,7 @@
  *  Contract of `step`: pure and synchronous. The driver makes `durable` safe (written and synced) before it performs any
  *  effect of that step, and performs effects in order. Several steps of one turn may share one sync (R9). */
 
-import type { AwaitedVotes } from "../../consensus/interface.ts";
+import type { AwaitedVotes, LeaderStatus } from "../../consensus/interface.ts";
 import type { ParsedTransaction, ParseResult, Receipts, Refusal, StateSnapshot, TransactionReceipt } from "../../types/application.ts";
 import type { OfferedBid } from "../../types/blocks/bid.ts";
 import type { Block, BlockHeader, Justification, Proposal, ProposalContents } from "../../types/blocks/block.ts";
@@ -313,6 +313,9 @@ export interface ReplicaStatus {
   /** Undefined on a chain without sealed transactions. */
   readonly sealing: SealingStatus | undefined;
   readonly deltaMs: number;
+  /** LT4: how long the current view's leader has for its proposal, once that is due. */
+  readonly proposalWaitMs: number;
+  readonly leaders: readonly LeaderStatus[];
   readonly consecutiveTimeouts: number;
   readonly heardFrom: readonly ValidatorIndex[];
   /** Why nothing is final right now, as one literal; `idle` when there is nothing to do. */

@@ -49,6 +49,8 @@ export function statusOf(context: Context): ReplicaStatus {
     isResuming: status.isResuming,
     sealing: sealingStatusOf(context),
     deltaMs: status.deltaMs,
+    proposalWaitMs: status.proposalWaitMs,
+    leaders: status.leaders,
     consecutiveTimeouts: status.consecutiveTimeouts,
     heardFrom: status.heardFrom,
     awaitedVotes: status.awaitedVotes,

@@ -19,10 +19,12 @@ import { createEmptyClaims } from "./empty_claims.ts";
 import { createEquivocatingLeader } from "./equivocating_leader.ts";
 import { createFalseFailures } from "./false_failures.ts";
 import { createFastVoteAndTimeout } from "./fast_vote_and_timeout.ts";
+import { createForcedKeeps } from "./forced_keeps.ts";
 import { createForgedBatches } from "./forged_batches.ts";
 import { createForgedVotes } from "./forged_votes.ts";
 import { createFutureViewFlood } from "./future_view_flood.ts";
 import { createInvalidCertificates } from "./invalid_certificates.ts";
+import { createJustInTime } from "./just_in_time.ts";
 import { createKeepEverything } from "./keep_everything.ts";
 import { createKeptFork } from "./kept_fork.ts";
 import { createKeygenCheating } from "./keygen_cheating.ts";
@@ -121,6 +123,8 @@ export const STRATEGY_FACTORIES: Readonly<Record<StrategyName, StrategyFactory>>
   uncheckedBatches: createUncheckedBatches,
   workForFollowers: createWorkForFollowers,
   scheduled: createScheduled,
+  justInTime: createJustInTime,
+  forcedKeeps: createForcedKeeps,
   fastVoteAndTimeout: createFastVoteAndTimeout,
   keepEverything: createKeepEverything,
   phantomBlocks: createPhantomBlocks,

@@ -8,6 +8,7 @@ const CERTIFICATES = "consensus/certificate_flow.ts";
 const OWN_SIGNATURES = "consensus/own_signatures.ts";
 const PROPOSALS = "consensus/proposal_flow.ts";
 const MACHINE = "consensus/machine.ts";
+const LEADER_TIMES = "consensus/leader_times.ts";
 const PACEMAKER = "consensus/pacemaker.ts";
 
 export const PROPOSAL_MUTANTS: readonly Mutant[] = [
@@ -179,12 +180,45 @@ export const VIEW_MUTANTS: readonly Mutant[] = [
     name: "late-quorum-measured",
     rule: "R5",
     class: "views",
-    file: PACEMAKER,
-    find: "measureDelay(this.#estimate, Math.min(sampleMs, viewMs), this.#config)",
-    replace: "measureDelay(this.#estimate, sampleMs, this.#config)",
+    file: LEADER_TIMES,
+    find: "Math.min(tookMs, sampleMsMax)",
+    replace: "tookMs",
     what: "A QC that comes long after the view's deadline is taken for the network's delay, so one wait makes views last seconds.",
     needs: "Votes that come seconds late, and before the timeouts of their view.",
     scenario: "late_quorum",
+  },
+  {
+    name: "slowest-leader-sets-delta",
+    rule: "LT1",
+    class: "views",
+    file: LEADER_TIMES,
+    find: "return this.#isOverThird(weight);",
+    replace: "return weight > 0;",
+    what: "Δ follows the slowest leader, so one validator can raise it to its maximum.",
+    needs: "A leader that is always just in time.",
+    scenario: "just_in_time_leader",
+  },
+  {
+    name: "slow-leader-keeps-its-turns",
+    rule: "LT3",
+    class: "views",
+    file: MACHINE,
+    find: "  if (machine.pacemaker.turn.isSkipped) machine.shouldTimeOut = true;\n",
+    replace: "",
+    what: "A leader that has used up its time budget still gets the whole wait.",
+    needs: "A leader that is always just in time.",
+    scenario: "just_in_time_leader",
+  },
+  {
+    name: "kept-view-is-free",
+    rule: "LT3",
+    class: "views",
+    file: LEADER_TIMES,
+    find: "Math.max(cost, KEPT_VIEW_COST)",
+    replace: "0",
+    what: "A view that ends in a KC is not charged to its leader.",
+    needs: "A leader that ends each of its fast views in a KC.",
+    scenario: "forced_keeps",
   },
   {
     name: "timeout-not-repeated",

@@ -46,6 +46,8 @@ export const CHAOS_STRATEGIES = [
   "starvedCommits",
   "uncheckedBatches",
   "workForFollowers",
+  "justInTime",
+  "forcedKeeps",
   "scheduled",
 ] as const;
 

@@ -114,13 +114,13 @@ t.test("FF5, FF6: another block than ours, is kept only behind a stored proof th
   for (const [name, change] of Object.entries(wrong)) t.equal(isValid(change), false, name);
 });
 
-t.test("FF8: a KC, makes the next leader build on the block at once, with a larger Δ and nothing final", async (t) => {
+t.test("FF8: a KC, makes the next leader build on the block at once, with the same Δ (LT2) and nothing final", async (t) => {
   const driver = fastDriver({ self: 2 });
   const { deltaMs } = driver.core;
   driver.offer(A);
   const effects = [0, 1, 3].flatMap((validator) => driver.vote(validator, KEEP_A));
   t.match(of(effects, "enteredView"), [{ view: 2, by: "KC" }]);
-  t.same([of(effects, "build")[0]?.parentHash, driver.core.deltaMs, driver.core.status.finalHeight], [hashHeader(A), 2 * deltaMs, 0]);
+  t.same([of(effects, "build")[0]?.parentHash, driver.core.deltaMs, driver.core.status.finalHeight], [hashHeader(A), deltaMs, 0]);
   const built = driver.step({ type: "built", view: 2, header: headerOver(A, 2, { count: 4 }), transactionHashes: [], lists: [] });
   t.same(of(built, "castProposal")[0]?.justification.parentCertificate.ballot, KEEP_A);
 });

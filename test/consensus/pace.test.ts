@@ -9,8 +9,8 @@ import { CONFIG } from "../support/consensus_fixture.ts";
 t.test(
   "R5: the heartbeat doubles with every stretch of blocks that are not final, up to a bound, and is itself again with finality",
   async (t) => {
-    const pacemaker = createPacemaker(CONFIG);
-    pacemaker.enterView({ nowMs: 0, isLost: false });
+    const pacemaker = createPacemaker(CONFIG, [1]);
+    pacemaker.enterView({ nowMs: 0, view: 1, leader: 0, by: "start" });
     const dueWith = (unfinalHeights: number) => {
       pacemaker.setUnfinal(unfinalHeights);
       return pacemaker.proposalDueMs;
@@ -21,8 +21,8 @@ t.test(
     t.equal(dueWith(3 * UNFINAL_HEIGHTS_PACED), 8 * heartbeatMs);
     t.equal(dueWith(1_000_000), PACED_HEARTBEAT_MS_MAX);
     t.equal(dueWith(0), heartbeatMs);
-    const slow = createPacemaker({ ...CONFIG, heartbeatMs: 2 * PACED_HEARTBEAT_MS_MAX });
-    slow.enterView({ nowMs: 0, isLost: false });
+    const slow = createPacemaker({ ...CONFIG, heartbeatMs: 2 * PACED_HEARTBEAT_MS_MAX }, [1]);
+    slow.enterView({ nowMs: 0, view: 1, leader: 0, by: "start" });
     slow.setUnfinal(1_000_000);
     t.equal(slow.proposalDueMs, 2 * PACED_HEARTBEAT_MS_MAX, "a heartbeat beyond the bound stays as it is");
   },

@@ -12,6 +12,7 @@ import { createDriver, of, quorumOf, signed } from "../support/core_driver.ts";
 import { fc } from "../support/seeded.ts";
 
 const COUNT = { count: 4 };
+const WEIGHTS = [1, 1, 1, 1];
 const first = headerOver(undefined, 1, COUNT);
 const INITIAL_DELTA = 4 * CONFIG.deltaMsMin;
 
@@ -170,46 +171,45 @@ t.test("R6: a Timeout of a view that we left long ago is answered with the certi
 
 t.test("pacing: proposals keep proposeDelayMs from the view's start, late work goes out at once, without work the heartbeat", async (t) => {
   const config = { ...CONFIG, proposeDelayMs: 20 };
-  const pacemaker = createPacemaker(config);
-  pacemaker.enterView({ nowMs: 1_000, isLost: false });
+  const pacemaker = createPacemaker(config, WEIGHTS);
+  pacemaker.enterView({ nowMs: 1_000, view: 1, leader: 1, by: "start" });
   pacemaker.noteProgress(1_000);
   t.equal(pacemaker.proposalDueMs, 2_000);
   pacemaker.setWork(true, 1_500);
   t.equal(pacemaker.proposalDueMs, 1_500, "the view is older than the delay: nothing to wait for");
-  pacemaker.enterView({ nowMs: 1_600, isLost: false });
+  pacemaker.enterView({ nowMs: 1_600, view: 2, leader: 2, by: "QC" });
   t.equal(pacemaker.proposalDueMs, 1_620, "work that was there before counts from the view's start");
   pacemaker.setWork(false, 1_601);
   t.equal(pacemaker.proposalDueMs, 2_000);
-  pacemaker.enterView({ nowMs: 3_000, isLost: true });
+  pacemaker.enterView({ nowMs: 3_000, view: 3, leader: 3, by: "TC" });
   t.equal(pacemaker.proposalDueMs, 3_000, "after a lost view the overdue heartbeat waits for nothing");
 });
 
-t.test("back-off: Δ doubles with each lost view up to its bound, and progress resets it", async (t) => {
-  const pacemaker = createPacemaker(CONFIG);
+t.test("LT2: once a third of the weight has lost its views, Δ doubles with each up to its bound, and progress resets it", async (t) => {
+  const pacemaker = createPacemaker(CONFIG, WEIGHTS);
   const deltas: number[] = [];
-  for (let view = 0; view < 5; view++) {
-    pacemaker.enterView({ nowMs: view, isLost: view > 0 });
+  for (let view = 0; view < 6; view++) {
+    pacemaker.enterView({ nowMs: view, view, leader: view % 4, by: view > 0 ? "TC" : "start" });
     deltas.push(pacemaker.deltaMs);
   }
-  t.same(deltas, [200, 400, 800, 1_000, 1_000]);
-  t.equal(pacemaker.consecutiveTimeouts, 4);
-  pacemaker.enterView({ nowMs: 6, isLost: false });
+  t.same(deltas, [200, 200, 400, 800, 1_000, 1_000]);
+  t.equal(pacemaker.consecutiveTimeouts, 5);
+  pacemaker.enterView({ nowMs: 6, view: 6, leader: 2, by: "QC" });
   t.equal(pacemaker.deltaMs, 200);
   t.equal(backedOffDeltaMs(1, 1_000_000, CONFIG), CONFIG.deltaMsMax, "no overflow");
 });
 
 t.test("Δ: a QC comes long after the view's deadline, Δ grows by a step and not to the length of the wait", async (t) => {
-  const pacemaker = createPacemaker({ ...CONFIG, deltaMsMax: 10_000 });
+  const pacemaker = createPacemaker({ ...CONFIG, deltaMsMax: 10_000 }, [1]);
   let nowMs = 0;
   const deltaAfter = (delayMs: number): number => {
     pacemaker.noteProposal(nowMs);
     nowMs += delayMs;
-    pacemaker.noteQuorum(nowMs);
     pacemaker.noteProgress(nowMs);
-    pacemaker.enterView({ nowMs, isLost: false });
+    pacemaker.enterView({ nowMs, view: pacemaker.turn.view + 1, leader: 0, by: "QC" });
     return pacemaker.deltaMs;
   };
-  t.equal(deltaAfter(1_500), 650, "the first after a start, which waited for the slowest to come up");
+  t.equal(deltaAfter(1_500), INITIAL_DELTA, "the first after a start, which waited for the slowest to come up");
   for (let view = 0; view < 100; view++) deltaAfter(20);
   t.equal(pacemaker.deltaMs, CONFIG.deltaMsMin);
   t.equal(deltaAfter(9_000), 167, "one that waited for a quorum to come back");

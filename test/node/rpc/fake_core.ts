@@ -152,6 +152,8 @@ export function fakeCore(change: Partial<NodeCore> = {}): NodeCore {
       ...SIGNING,
       sealing: undefined,
       deltaMs: 50,
+      proposalWaitMs: 400,
+      leaders: [],
       consecutiveTimeouts: 0,
       heardFrom: [],
       ...NOTHING_AWAITED,

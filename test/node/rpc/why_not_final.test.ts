@@ -31,6 +31,8 @@ const replica: ReplicaStatus = {
   isResuming: false,
   sealing: undefined,
   deltaMs: 50,
+  proposalWaitMs: 400,
+  leaders: [],
   consecutiveTimeouts: 0,
   heardFrom: [],
   awaitedVotes: undefined,

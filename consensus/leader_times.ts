@@ -1,0 +1,178 @@
+/** What this validator has measured of each leader, and what follows from it: Δ (LT1), its back-off (LT2), each leader's time budget
+ *  (LT3) and the deadlines of its views (LT4). Less than a third of the weight moves neither Δ nor another leader's deadline.
+ *  All of it is local and decides only when we time out, so validators need not agree on it, and it is not stored. */
+
+import { assert } from "../types/assert.ts";
+import { ValidatorIndex, type View } from "../types/ids.ts";
+import { backedOffDeltaMs, type DelayBounds, type DelayEstimate, deltaMsOf, measureDelay, NO_ESTIMATE } from "./delay_estimate.ts";
+import type { LeaderStatus } from "./interface.ts";
+
+/** LT3: budgets are renewed after this many rotations. The view number decides, so all validators renew them together. */
+export const BUDGET_ROUNDS = 16;
+/** LT3: each rotation adds at least this part of Δ to a budget. */
+const ALLOWANCE_DELTAS = 2 / 3;
+/** LT3: a view that ends in a KC uses at least this part of the budget, however short it was. */
+const KEPT_VIEW_COST = 1 / 4;
+const PROPOSAL_DELTAS = 2;
+const VIEW_DELTAS = 3;
+
+/** The terms of one view, fixed on entry. Waits count from when its proposal is due. */
+export interface Turn {
+  readonly view: View;
+  readonly leader: ValidatorIndex;
+  readonly deltaMs: number;
+  readonly proposalWaitMs: number;
+  readonly quorumWaitMs: number;
+  /** The leader has used up its budget: we time out on entry. */
+  readonly isSkipped: boolean;
+  /** The mean delay that more than a third of the weight reaches. Only time beyond it is charged. */
+  readonly usualMs: number;
+  readonly budgetMs: number;
+}
+
+export interface TurnEnd {
+  readonly by: "QC" | "CC" | "TC" | "KC";
+  /** When the proposal was due or seen, whichever was first. */
+  readonly sinceMs: number;
+  readonly nowMs: number;
+  readonly hasProposal: boolean;
+}
+
+interface Leader {
+  readonly weight: number;
+  estimate: DelayEstimate;
+  /** The used part of this period's budget; 1 is all of it. */
+  spent: number;
+  /** It used up the budget of the period before. */
+  wasSlow: boolean;
+  /** Its latest turn, if that was lost and no proposal has come for it. */
+  missed: { readonly turn: Turn; readonly sinceMs: number } | undefined;
+}
+
+export class LeaderTimes {
+  readonly #bounds: DelayBounds;
+  readonly #leaders: readonly Leader[];
+  readonly #totalWeight: number;
+  readonly #budgetRounds: number;
+  /** The leaders of the views that were lost since the last QC. */
+  readonly #losers = new Set<Leader>();
+  #doublings = 0;
+  #period = 0;
+
+  constructor(weights: readonly number[], bounds: DelayBounds) {
+    this.#bounds = bounds;
+    this.#leaders = weights.map((weight) => ({ weight, estimate: NO_ESTIMATE, spent: 0, wasSlow: false, missed: undefined }));
+    this.#totalWeight = sum(weights);
+    // Turns ignore weight, so light validators can hold more than a third of them. Together they get the budget of a third.
+    this.#budgetRounds = BUDGET_ROUNDS * Math.min(1, weights.length / (3 * faultyCountMax(weights)));
+  }
+
+  begin(view: View, leader: ValidatorIndex): Turn {
+    this.#renewBudgets(view);
+    const bounds = this.#bounds;
+    const measuredMs = this.#reachedByThird((estimate) => deltaMsOf(estimate, bounds));
+    const deltaMs = backedOffDeltaMs(measuredMs, this.#doublings, bounds);
+    const usualMs = this.#reachedByThird((estimate) => estimate.meanMs ?? deltaMsOf(estimate, bounds));
+    const budgetMs = this.#budgetRounds * Math.max(usualMs, ALLOWANCE_DELTAS * deltaMs);
+    const { estimate, spent, missed } = this.#leaders[leader] as Leader;
+    const ownMs = missed !== undefined || estimate.meanMs === undefined ? 0 : deltaMsOf(estimate, bounds);
+    const leftMs = Math.floor(usualMs + (1 - spent) * budgetMs);
+    const waitMs = (deltas: number): number => Math.max(deltas * deltaMs, Math.min(deltas * ownMs, leftMs));
+    const isSkipped = spent >= 1 && this.#doublings === 0;
+    return {
+      view,
+      leader,
+      deltaMs,
+      proposalWaitMs: waitMs(PROPOSAL_DELTAS),
+      quorumWaitMs: waitMs(VIEW_DELTAS),
+      isSkipped,
+      usualMs,
+      budgetMs,
+    };
+  }
+
+  end(turn: Turn, { by, sinceMs, nowMs, hasProposal }: TurnEnd): void {
+    const leader = this.#leaders[turn.leader] as Leader;
+    const tookMs = nowMs - sinceMs;
+    const isLost = by === "TC" || by === "KC";
+    // A view that outlasts its deadline by more than Δ has waited for a quorum, not for its leader.
+    const cost = Math.max(0, Math.min(tookMs, turn.quorumWaitMs + turn.deltaMs) - turn.usualMs) / turn.budgetMs;
+    leader.spent += by === "KC" ? Math.max(cost, KEPT_VIEW_COST) : cost;
+    leader.missed = isLost && !hasProposal ? { turn, sinceMs } : undefined;
+    if (hasProposal) this.#measure(turn, { tookMs, isLost });
+    if (isLost) this.#losers.add(leader);
+    else this.#losers.clear();
+    const isNetworkSlow = this.#isOverThird(sum([...this.#losers].map(({ weight }) => weight)));
+    this.#doublings = isNetworkSlow ? this.#doublings + 1 : 0;
+  }
+
+  /** LT4: a proposal that comes after its view was lost shows how long that leader needs. */
+  noteLateProposal({ view, proposer }: { readonly view: View; readonly proposer: ValidatorIndex }, nowMs: number): void {
+    const leader = this.#leaders[proposer];
+    if (leader?.missed?.turn.view !== view) return;
+    const { turn, sinceMs } = leader.missed;
+    leader.missed = undefined;
+    this.#measure(turn, { tookMs: nowMs - sinceMs, isLost: true });
+  }
+
+  get status(): readonly LeaderStatus[] {
+    return this.#leaders.map(({ estimate, spent, wasSlow }, index) => ({
+      validator: ValidatorIndex.of(index),
+      delayMs: estimate.meanMs,
+      isSlow: spent >= 1 || wasSlow,
+    }));
+  }
+
+  #measure(turn: Turn, { tookMs, isLost }: { readonly tookMs: number; readonly isLost: boolean }): void {
+    const leader = this.#leaders[turn.leader] as Leader;
+    const { meanMs } = leader.estimate;
+    // A lost view shows only that the leader needs at least this long.
+    if (isLost && tookMs <= (meanMs ?? turn.deltaMs)) return;
+    // A late QC shows that the timeout was too short, but not by how much: it may have waited for a validator that was down.
+    // A first turn also includes the start of processes and links.
+    const sampleMsMax = meanMs === undefined ? Math.max(turn.deltaMs, deltaMsOf(NO_ESTIMATE, this.#bounds)) : turn.quorumWaitMs;
+    leader.estimate = measureDelay(leader.estimate, Math.min(tookMs, sampleMsMax), this.#bounds);
+  }
+
+  #renewBudgets(view: View): void {
+    const period = Math.floor(view / (BUDGET_ROUNDS * this.#leaders.length));
+    if (period === this.#period) return;
+    this.#period = period;
+    for (const leader of this.#leaders) {
+      leader.wasSlow = leader.spent >= 1;
+      leader.spent = 0;
+    }
+  }
+
+  /** The largest value that leaders with more than a third of the weight reach. It lies between two values of honest leaders. */
+  #reachedByThird(msOf: (estimate: DelayEstimate) => number): number {
+    const descending = this.#leaders
+      .map(({ weight, estimate }) => ({ weight, ms: msOf(estimate) }))
+      .sort((left, right) => right.ms - left.ms);
+    let weight = 0;
+    const reached = descending.find((leader) => {
+      weight += leader.weight;
+      return this.#isOverThird(weight);
+    });
+    assert(reached !== undefined, "all validators together have more than a third of the weight");
+    return reached.ms;
+  }
+
+  #isOverThird(weight: number): boolean {
+    return 3 * weight > this.#totalWeight;
+  }
+}
+
+const sum = (values: readonly number[]): number => values.reduce((total, value) => total + value, 0);
+
+/** The most validators that together have less than a third of the weight. */
+function faultyCountMax(weights: readonly number[]): number {
+  const totalWeight = sum(weights);
+  let weight = 0;
+  return weights
+    .toSorted((left, right) => left - right)
+    .findIndex((each) => {
+      weight += each;
+      return 3 * weight >= totalWeight;
+    });
+}
