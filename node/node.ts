@@ -47,7 +47,7 @@ import {
 } from "./limits.ts";
 import { buildMachine, type Machine, type MachineOptions, type ReplaceableParts } from "./machine/machine.ts";
 import { useNativeBytes } from "./machine/native_bytes.ts";
-import { startUpgradeCheck, type UpgradeCheck } from "./machine/upgrade_watch.ts";
+import { startUpgradeCheck, type UpgradeCheck, warnOfOlderRevision } from "./machine/upgrade_watch.ts";
 import { createArrivals } from "./network/arrivals.ts";
 import { watchForDuplicateNodes } from "./network/duplicate_watch.ts";
 import { createNetworkHandlers } from "./network/handlers.ts";
@@ -108,6 +108,7 @@ async function assemble(config: NodeConfig, options: MachineOptions, cleanups: C
   const machine = await buildMachine(config, options, cleanups);
   const { identity, replica, signer } = machine;
   const checkUpgrade = startUpgradeCheck(machine.application.application, log);
+  warnOfOlderRevision(machine.application, log);
   const shutdown = createShutdown({ log, cleanups, signer, dataDirectory: config.dataDirectory });
   void machine.shardWorkers?.died.then(shutdown.end);
   const inputs = createInputQueue({ ...INPUT_QUEUE_LIMITS, isFollower: !identity.isValidator });

@@ -6,6 +6,7 @@ import { join } from "node:path";
 import process from "node:process";
 import { CommandFailure } from "../node/command/failure.ts";
 import type { FinalityChoice } from "../node/command/finality_option.ts";
+import type { RevisionChoice } from "../node/command/revision_option.ts";
 import { commandLineOf, PROJECT_ROOT, type RuntimeChoice, type RuntimeName, runtimeOf } from "../node/command/runtimes.ts";
 import { applicationArguments } from "../node/modules/application_option.ts";
 import { isQuorumOf } from "../simulator/checks/quorum.ts";
@@ -67,7 +68,7 @@ export interface Cluster {
 
 export type ChainTiming = Pick<ChainParameters, "deltaMsMin" | "deltaMsMax" | "heartbeatMs">;
 
-export interface ClusterOptions extends SignaturesChoice, FinalityChoice {
+export interface ClusterOptions extends SignaturesChoice, FinalityChoice, RevisionChoice {
   readonly directory: RunDirectory;
   readonly validators: number;
   readonly builders: number;
@@ -189,6 +190,8 @@ export function createCluster(options: ClusterOptions): Cluster {
       takesBids,
       signatures: options.signatures,
       finality: options.finality,
+      revision: options.revision,
+      applicationFile: options.applicationFile,
       application,
       accounts,
       receipts: options.receipts,

@@ -53,6 +53,8 @@ export interface EmbeddedOptions {
   readonly signatures?: "all" | "shared" | undefined;
   /** "fast": most blocks are final after two message delays instead of three. Defaults to "standard". */
   readonly finality?: "standard" | "fast" | undefined;
+  /** The revision of the rules. Defaults to the latest, or to 0 with `receipts: false`. */
+  readonly revision?: number | undefined;
   /** Receives progress messages during the start. */
   readonly onProgress?: ((text: string) => void) | undefined;
 }

@@ -4,10 +4,12 @@
 import { join } from "node:path";
 import * as z from "zod";
 import { finalityOf } from "../crypto/planned_finality.ts";
+import { revisionOf } from "../crypto/planned_revision.ts";
 import { missingModulesOf } from "../ledger/upgrades/known_modules.ts";
 import { CommandFailure } from "../node/command/failure.ts";
 import type { FinalityChoice } from "../node/command/finality_option.ts";
 import type { Output } from "../node/command/output.ts";
+import type { RevisionChoice } from "../node/command/revision_option.ts";
 import { readGenesis } from "../node/config/genesis_file.ts";
 import { readJsonFile } from "../node/config/json_file.ts";
 import { readKeyFile } from "../node/config/key_store.ts";
@@ -50,7 +52,7 @@ const REQUEST_DEADLINE_MS = 5_000;
 export async function openNetworkFiles(
   directory: string,
   kept: KeptNetwork,
-  { takesBids, signatures, finality }: SignaturesChoice & FinalityChoice & { readonly takesBids: boolean },
+  { takesBids, signatures, ...chosen }: SignaturesChoice & FinalityChoice & RevisionChoice & { readonly takesBids: boolean },
 ): Promise<NetworkFiles> {
   const accountsPath = join(directory, "accounts.json");
   const indices = (count: number): readonly number[] => Array.from({ length: count }, (_, index) => index);
@@ -63,8 +65,13 @@ export async function openNetworkFiles(
       }),
     ),
   ]);
-  if (finality !== undefined && finality !== finalityOf(genesis)) {
-    const what = `--finality ${finality} contradicts the genesis of the network that ${directory} keeps`;
+  const options = [
+    ["finality", chosen.finality, finalityOf(genesis)],
+    ["revision", chosen.revision, revisionOf(genesis)],
+  ] as const;
+  for (const [name, given, present] of options) {
+    if (given === undefined || given === present) continue;
+    const what = `--${name} ${given} contradicts the genesis of the network that ${directory} keeps`;
     throw new CommandFailure("usage", `${what}; leave that out to go on with it, or name a new directory`);
   }
   const validators = indices(kept.validators).map((index) => validatorFilesOf(directory, index));

@@ -11,19 +11,24 @@ import { ed25519PublicKeyOf } from "../crypto/ed25519_sodium.ts";
 import { KEY_FILE_COST_MIN, type ValidatorKeys } from "../crypto/key_file.ts";
 import { withLatestMarkets } from "../crypto/planned_markets.ts";
 import type { FinalityChoice } from "../node/command/finality_option.ts";
+import type { RevisionChoice } from "../node/command/revision_option.ts";
 import { type ConfigFile, HISTORY_GB_DEFAULT } from "../node/config/config.ts";
 import { writeGenesis } from "../node/config/genesis_file.ts";
 import { withChosenFinality } from "../node/config/genesis_finality.ts";
+import { withChosenRevision } from "../node/config/genesis_revision.ts";
 import { readJsonFile } from "../node/config/json_file.ts";
 import { writeKeyFile } from "../node/config/key_store.ts";
 import { sealingPublicKeyOf } from "../node/machine/sealing_setup.ts";
+import { loadApplication } from "../node/modules/application_file.ts";
 import { assert } from "../types/assert.ts";
 import { toHex } from "../types/bytes.ts";
 import type { ChainParameters, Genesis, GenesisAsset, GenesisBalance } from "../types/genesis.ts";
 import { type AccountId, Epoch, TimestampMs } from "../types/ids.ts";
 import { DEFAULT_MARKET_FIGURES, type MarketParameters } from "../types/markets/markets.ts";
 import type { MembersParameters } from "../types/members/members.ts";
+import { hashedPlanOf } from "../types/modules/hashed_plan.ts";
 import type { UpgradePlan } from "../types/modules/upgrade_plan.ts";
+import { LATEST_REVISION } from "../types/revisions.ts";
 import type { SealingSuite } from "../types/sealing/sealing.ts";
 import type { BlsSuite } from "../types/suites.ts";
 import { createDevAccounts, createDevSeeds, DEV_EXTRA_ASSETS, DEV_GENESIS_TIME_MS, withTestnetSymbols } from "./dev_chain.ts";
@@ -69,7 +74,7 @@ export interface NetworkFiles extends SignaturesChoice {
 export type Route = (pair: { readonly from: number; readonly to: number }, port: number) => Promise<number>;
 
 /** A chain that the caller defines, with its own accounts. The testnet's accounts own nothing on it. */
-export interface GivenChain extends FinalityChoice {
+export interface GivenChain extends FinalityChoice, RevisionChoice {
   readonly parameters: ChainParameters;
   readonly markets?: MarketParameters | undefined;
   readonly listings?: Genesis["listings"];
@@ -103,12 +108,13 @@ export interface GivenBuilder {
   readonly bidsUnheld: boolean;
 }
 
-export interface NetworkPlan extends SignaturesChoice, FinalityChoice {
+export interface NetworkPlan extends SignaturesChoice, FinalityChoice, RevisionChoice {
   readonly directory: string;
   readonly validators: number;
   readonly builders: number;
   readonly takesBids: boolean;
   readonly application: ApplicationName;
+  readonly applicationFile?: string | undefined;
   /** The modules that genesis activates, unless `chain` has a plan. A function gets the result of `operatorOf`. */
   readonly plan?: UpgradePlan | ((operator: AccountId) => Promise<UpgradePlan | undefined>) | undefined;
   readonly accounts: number;
@@ -150,10 +156,8 @@ export async function writeNetworkFiles(plan: NetworkPlan): Promise<NetworkFiles
   const builders = builderKeys.map((key, index) => ({ ...builderFilesOf(directory, index, key), ...strategyIn(plan.chain, index) }));
   const extraAssetOwners = accounts.slice(accounts.length - (plan.extraAssets?.owners ?? 0));
   const modules = typeof plan.plan === "function" ? await plan.plan(operatorOf({ devAccounts, issuer }).account) : plan.plan;
-  const genesis = genesisOf(
-    { ...plan, plan: modules },
-    { keys, accounts: [...accounts, ...builders], issuer, extraAssetOwners, devAccounts },
-  );
+  const owners = { keys, accounts: [...accounts, ...builders], issuer, extraAssetOwners, devAccounts };
+  const genesis = await withPlannedRevision(genesisOf({ ...plan, plan: modules }, owners), plan);
   const validators = keys.map((_, index) => validatorFilesOf(directory, index));
   const owned = [...keys.map((key, index) => [`v${index}`, key] as const), ...builderKeys.map((key, index) => [`b${index}`, key] as const)];
   await Promise.all(owned.map(([name]) => mkdir(join(directory, name, "data"), { recursive: true, mode: 0o700 })));
@@ -351,6 +355,16 @@ function genesisOf(
   // UP11: without a plan, the SDK of release 0.2.0 can read the genesis. Such a testnet opens no market of its own.
   const isLatest = plan.chain === undefined && firstPlan !== undefined;
   return withChosenFinality(isLatest ? withLatestMarkets(genesis) : genesis, plan.chain ?? plan);
+}
+
+/** TN20: the latest by default, unless older nodes run it, or the ledger is to have no root over results, which any module brings. */
+async function withPlannedRevision(genesis: Genesis, plan: NetworkPlan): Promise<Genesis> {
+  const isWithoutResults = genesis.application === "ledger" && genesis.markets === undefined && hashedPlanOf(genesis.plan) === undefined;
+  return withChosenRevision(genesis, {
+    revision: plan.chain?.revision ?? plan.revision,
+    fallback: plan.isForOlderNodes === true || isWithoutResults ? 0 : LATEST_REVISION,
+    application: plan.applicationFile === undefined ? undefined : (await loadApplication(plan.applicationFile)).api,
+  });
 }
 
 export function accountsJson(issuer: FundedAccount, accounts: readonly FundedAccount[]): string {

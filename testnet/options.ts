@@ -4,6 +4,7 @@ import { durationOf } from "../node/command/duration.ts";
 import { CommandFailure } from "../node/command/failure.ts";
 import { FINALITY_OPTION, type FinalityChoice, finalityChoiceOf } from "../node/command/finality_option.ts";
 import { choiceOf, helpOf, integerOf, type OptionValues, readOptions } from "../node/command/options.ts";
+import { REVISION_OPTION, type RevisionChoice, revisionChoiceOf } from "../node/command/revision_option.ts";
 import type { RuntimeChoice } from "../node/command/runtimes.ts";
 import { applicationChoiceOf } from "../node/modules/application_option.ts";
 import { clusterFolderOf, keptClustersIn } from "./clusters/directory.ts";
@@ -15,7 +16,7 @@ import type { ApplicationName } from "./network_files.ts";
 import { RECEIPTS_OPTIONS, receiptsOf } from "./receipts_option.ts";
 import { SIGNATURES_OPTION, type SignaturesChoice, signaturesOf } from "./signatures_option.ts";
 
-export interface TestnetOptions extends SignaturesChoice, FinalityChoice, ClustersChoice {
+export interface TestnetOptions extends SignaturesChoice, FinalityChoice, RevisionChoice, ClustersChoice {
   readonly validators: number;
   /** Transactions per second that are submitted; 0: none. */
   readonly load: number;
@@ -98,6 +99,7 @@ const RUN_OPTIONS = {
   ...RECEIPTS_OPTIONS,
   ...SIGNATURES_OPTION,
   ...FINALITY_OPTION,
+  ...REVISION_OPTION,
   "operations-per-transaction": { type: "string", value: "N", about: `transfers under one signature, 1 to ${OPERATIONS_MAX} (1)` },
   application: {
     type: "string",
@@ -188,6 +190,7 @@ export function parseOptions(args: readonly string[], ownRuntime: "node" | "deno
     ...clusters,
     ...signaturesOf(values),
     ...finalityChoiceOf(values),
+    ...revisionChoiceOf(values),
     receipts: receiptsOf(values, { application, kept }),
     operationsPerTransaction: integerOf(values["operations-per-transaction"], {
       name: "--operations-per-transaction",

@@ -171,6 +171,7 @@ async function perform(context: RunContext, parts: Parts): Promise<void> {
     takesBids: !options.noBids,
     signatures: options.signatures,
     finality: options.finality,
+    revision: options.revision,
     runtime: options.runtime,
     application: options.application,
     applicationFile: options.applicationFile,

@@ -35,6 +35,8 @@ export interface NodeApplication {
   readonly application: Application;
   /** Undefined where the application is no ledger. */
   readonly ledger: LedgerReader | undefined;
+  /** RV1: that of the last executed block. */
+  readonly revision: () => number;
   /** The state that proofs are made against. Undefined until a header names one. */
   readonly certified: ServiceContext["certified"];
   /** SP14: whether that state only advances if every block gets its own certificate. */
@@ -88,6 +90,7 @@ export async function createApplication(chain: ApplicationChain, log: Pick<Logge
       return {
         application: createNullApplication({ chainId, finality: finalityOf(genesis), revision: revisionOf(genesis) }),
         ledger: undefined,
+        revision: () => revisionOf(genesis),
         certified: () => undefined,
         isCertifiedStale: () => false,
         isFailedContent: () => false,
@@ -152,6 +155,7 @@ function ledgerApplication(ledger: Ledger): NodeApplication {
   return {
     ...watched,
     ledger,
+    revision: () => ledger.modules.revision,
     certified: certified.encoded,
     isCertifiedStale: certified.isStale,
     isFailedContent: (code) => FAILED_CONTENT.has(ledger.describeCode(code)),

@@ -1,10 +1,12 @@
-/** Warns the operator about declared modules: a version that an upgrade plan names and this node lacks (UP7), and handlers that have
- *  failed (MK8). */
+/** Warns the operator about declared modules: a version that an upgrade plan names and this node lacks (UP7), a revision below the
+ *  latest (RV2), and handlers that have failed (MK8). */
 
 import type { Application } from "../../types/application.ts";
 import { CommandFailure } from "../command/failure.ts";
 import type { ExecutionListener } from "../modules/service.ts";
 import type { Logger } from "../operator/logger.ts";
+import { describeOlderRevision } from "../operator/revision_text.ts";
+import type { NodeApplication } from "./application.ts";
 
 /** Any sender can make a faulty handler fail, so each handler gets one line in this much block time. */
 export const FAILURE_LOG_INTERVAL_MS = 10_000;
@@ -26,6 +28,17 @@ export function startUpgradeCheck(application: Pick<Application, "query" | "heig
     throw error;
   });
   return check;
+}
+
+/** For the start of a node. The state may be behind the chain, so the line names its height. */
+export function warnOfOlderRevision(
+  { application, ledger, revision }: Pick<NodeApplication, "application" | "ledger" | "revision">,
+  log: Pick<Logger, "warn">,
+): void {
+  const older = describeOlderRevision(revision());
+  if (older === undefined) return;
+  const advice = ledger === undefined ? "Only a new chain can raise it." : "To raise it, run: sealstone upgrade plan revision";
+  log.warn({ revision: revision() }, `at height ${application.height} this chain ${older} ${advice}`);
 }
 
 export function createFailureLog(log: Pick<Logger, "warn">): ExecutionListener {

@@ -5,10 +5,13 @@ import { existsSync } from "node:fs";
 import process from "node:process";
 import { chainIdOf } from "../../crypto/hashes.ts";
 import { KEY_FILE_COST_DEFAULT, KEY_FILE_COST_MAX, KEY_FILE_COST_MIN, KEY_FILE_FORMAT } from "../../crypto/key_file.ts";
+import { revisionOf } from "../../crypto/planned_revision.ts";
+import { LATEST_REVISION } from "../../types/revisions.ts";
 import { CommandFailure, EXIT_CODES, reportFailure } from "../command/failure.ts";
 import { FINALITY_OPTION, finalityChoiceOf } from "../command/finality_option.ts";
 import { asksForHelp, helpOf, integerOf, JSON_OPTION, readOptions, readOptionsAndWords, required } from "../command/options.ts";
 import { printResult } from "../command/result.ts";
+import { REVISION_OPTION, revisionChoiceOf } from "../command/revision_option.ts";
 import { readConfig } from "../config/config.ts";
 import type { ValidatorJson } from "../config/genesis_file.ts";
 import { readGenesis, validatorSchema, writeGenesis } from "../config/genesis_file.ts";
@@ -25,6 +28,7 @@ import { APPLICATION_OPTION } from "../modules/application_option.ts";
 import type { NodeModuleEntry } from "../modules/entry.ts";
 import { checkValidator } from "./check.ts";
 import { createGenesis, publicPartOf } from "./new_genesis.ts";
+import { describeOlderRevision } from "./revision_text.ts";
 import type { Successor } from "./successor.ts";
 
 export const RUN_OPTIONS = {
@@ -75,6 +79,10 @@ export const GENESIS_OPTIONS = {
   },
   application: { ...APPLICATION_OPTION, about: "the code of your own application, which the chain runs from its first block" },
   ...FINALITY_OPTION,
+  revision: {
+    ...REVISION_OPTION.revision,
+    about: `the revision of the rules that the chain begins with; choose ${LATEST_REVISION}, the latest (default: 0, so that a template keeps its chain id)`,
+  },
   "from-store": {
     type: "string",
     value: "FILE",
@@ -198,7 +206,7 @@ async function makeGenesis(arguments_: readonly string[], builtIn: Modules): Pro
   const { values, words } = readOptionsAndWords(arguments_, GENESIS_OPTIONS);
   const path = required(values.out, "--out FILE");
   const name = required(values.name, "--name NAME");
-  const { finality } = finalityChoiceOf(values);
+  const chosen = { ...finalityChoiceOf(values), ...revisionChoiceOf(values) };
   if (words.length === 0) throw new CommandFailure("usage", "genesis needs the public JSON file of at least one validator");
   const warn = (message: string): void => void process.stderr.write(`${message}\n`);
   const { template: templateFile, "from-store": configFile, application: applicationFile } = values;
@@ -208,7 +216,9 @@ async function makeGenesis(arguments_: readonly string[], builtIn: Modules): Pro
   for (const file of words) validators.push(await readValidator(file, warn));
   const modules = await withApplication(builtIn, applicationFile);
   const successor = configFile === undefined ? undefined : await readSuccessor({ configFile, templateFile, path, modules });
-  const genesis = await createGenesis({ name, template, validators, modules, applicationFile, successor, finality });
+  const genesis = await createGenesis({ name, template, validators, modules, applicationFile, successor, ...chosen, defaultRevision: 0 });
+  const older = chosen.revision === undefined && describeOlderRevision(Math.max(revisionOf(genesis), successor?.revision ?? 0));
+  if (typeof older === "string") warn(`The chain ${older} Add --revision ${LATEST_REVISION}, unless the chain id must stay.`);
   if (successor === undefined && genesis.markets !== undefined && (template.plan ?? applicationFile) === undefined) warn(MARKETS_VERSION_1);
   if (successor !== undefined) await writeStateFile(stateFileOf(path), successor.state);
   await writeGenesis(path, genesis);

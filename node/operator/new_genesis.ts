@@ -8,8 +8,10 @@ import type { Genesis } from "../../types/genesis.ts";
 import { Epoch, TimestampMs } from "../../types/ids.ts";
 import { usageFailure } from "../command/failure.ts";
 import type { FinalityChoice } from "../command/finality_option.ts";
+import type { RevisionChoice } from "../command/revision_option.ts";
 import { type ValidatorJson, validatorFromJson } from "../config/genesis_file.ts";
 import { withChosenFinality } from "../config/genesis_finality.ts";
+import { withChosenRevision } from "../config/genesis_revision.ts";
 import type { genesisTemplateSchema } from "../config/genesis_template.ts";
 import { requirePossession } from "../config/identity.ts";
 import { requireStartable } from "../machine/application.ts";
@@ -22,7 +24,9 @@ import type { Successor } from "./successor.ts";
 
 export type GenesisTemplate = z.output<typeof genesisTemplateSchema>;
 
-export interface NewGenesis extends FinalityChoice {
+export interface NewGenesis extends FinalityChoice, RevisionChoice {
+  /** The revision if neither the choice nor the template has one. */
+  readonly defaultRevision: number;
   readonly name: string;
   readonly template: GenesisTemplate;
   readonly validators: readonly ValidatorJson[];
@@ -53,8 +57,8 @@ export async function createGenesis(options: NewGenesis): Promise<Genesis> {
   if (applicationFile !== undefined && template.application === "null")
     throw usageFailure('--application runs in the ledger; remove "application": "null" from the template');
   // A successor chain inherits the old chain's modules, and needs the file only to read that chain's store.
-  const isNew = applicationFile !== undefined && successor === undefined;
-  const plan = isNew ? { plan: genesisPlanOf(await loadApplication(applicationFile), template.plan) } : {};
+  const application = applicationFile === undefined ? undefined : await loadApplication(applicationFile);
+  const plan = application !== undefined && successor === undefined ? { plan: genesisPlanOf(application, template.plan) } : {};
   const assembled = {
     ...template,
     timeMs: TimestampMs.of(template.timeMs ?? Date.now()),
@@ -64,7 +68,12 @@ export async function createGenesis(options: NewGenesis): Promise<Genesis> {
     name,
     validators: validators.map(validatorFromJson),
   };
-  const genesis = withChosenFinality(assembled, options);
+  const genesis = withChosenRevision(withChosenFinality(assembled, options), {
+    revision: options.revision,
+    fallback: options.defaultRevision,
+    inherited: successor?.revision,
+    application: application?.api,
+  });
   requirePossession(genesis.validators, (await loadBlsSuite()).suite);
   requireStartable(genesis, await loadStates(modules));
   if (takesSealed(genesis)) requireSealable(genesis, await loadSealingSuite());

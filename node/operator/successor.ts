@@ -9,7 +9,6 @@ import { openFileStore } from "../../storage/file_store.ts";
 import { readIdentity } from "../../storage/files/identity_file.ts";
 import { createRealFiles } from "../../storage/files/real_files.ts";
 import type { Store } from "../../storage/interface.ts";
-import type { Application } from "../../types/application.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import { type ChainId, Epoch } from "../../types/ids.ts";
 import { COMMON_HEIGHTS_APART } from "../../types/limits.ts";
@@ -18,7 +17,7 @@ import { CommandFailure } from "../command/failure.ts";
 import type { NodeConfig } from "../config/config.ts";
 import { readGenesis } from "../config/genesis_file.ts";
 import { openFailure } from "../driver/store_errors.ts";
-import { type ApplicationChain, chainOf, createApplication } from "../machine/application.ts";
+import { type ApplicationChain, chainOf, createApplication, type NodeApplication } from "../machine/application.ts";
 import { startEpochMachine } from "../machine/epochs.ts";
 import { recoverFromStore } from "../machine/recovery_start.ts";
 import { createSealingOptions, takesSealed } from "../machine/sealing_setup.ts";
@@ -32,6 +31,7 @@ export interface Successor {
   readonly genesis: Omit<Genesis, "name" | "validators">;
   readonly state: Inheritance;
   readonly hasFastFinality: boolean;
+  readonly revision: number;
 }
 
 /** `config` belongs to a stopped node of the old chain. Throws CommandFailure. */
@@ -44,7 +44,7 @@ export async function successorOf(config: NodeConfig, modules: readonly NodeModu
   try {
     const last = store.blockAt(store.finalHeight)?.header;
     if (last === undefined) throw new CommandFailure("usage", `nothing is final in ${config.dataDirectory}; name another node`);
-    const application = await execute(store, config, { ...chainOf(old, config, modules), proofVerifiers });
+    const { application, revision } = await execute(store, config, { ...chainOf(old, config, modules), proofVerifiers });
     const candidates = application.query("candidates");
     const members = candidates.activation?.parameters;
     const state = { ...application.snapshot(), candidates: members === undefined ? undefined : candidates.encode() };
@@ -64,7 +64,7 @@ export async function successorOf(config: NodeConfig, modules: readonly NodeModu
       // UP8: the state carries its modules, which may be later versions than the old genesis names.
       plan: undefined,
     };
-    return { genesis, state, hasFastFinality: application.query("fastFromHeight") !== undefined };
+    return { genesis, state, hasFastFinality: application.query("fastFromHeight") !== undefined, revision: revision() };
   } finally {
     await proofVerifiers.stop();
     await store.close();
@@ -83,10 +83,11 @@ async function openStopped({ dataDirectory: directory, counterFile }: NodeConfig
 }
 
 /** Replays the store as a full node does at startup. */
-async function execute(store: Store, config: NodeConfig, chain: ApplicationChain): Promise<Application> {
+async function execute(store: Store, config: NodeConfig, chain: ApplicationChain): Promise<NodeApplication> {
   const { genesis } = chain;
   const { log } = createLogger({ level: "warn", name: config.dataDirectory });
-  const { application } = await createApplication(chain, log);
+  const created = await createApplication(chain, log);
+  const { application } = created;
   const { chainId } = application;
   const validators = validatorSetContext({ epoch: genesis.epoch, validators: genesis.validators });
   const observer = { genesis, domain: domainOf(chainId, validators), self: undefined, ed25519Seed: new Uint8Array(32) };
@@ -106,5 +107,5 @@ async function execute(store: Store, config: NodeConfig, chain: ApplicationChain
     sealing,
     epochs: startEpochMachine(application, genesis, sealing?.keygen.custody),
   });
-  return application;
+  return created;
 }

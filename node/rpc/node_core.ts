@@ -81,6 +81,9 @@ export function createNodeCore(parts: NodeParts): NodeCore {
     viewsOf: (height) => parts.views.viewsOf(height),
     stateSync: parts.stateSync,
     ...storeReadersOf(parts),
+    get revision() {
+      return application.revision();
+    },
     get fastFromHeight() {
       return application.application.query("fastFromHeight");
     },

@@ -4,6 +4,7 @@ import { type Command, Option } from "commander";
 import { FINALITY_OPTION } from "../../node/command/finality_option.ts";
 import { HELP_GROUPS } from "../../node/command/help_groups.ts";
 import { withOptions } from "../../node/command/options.ts";
+import { REVISION_OPTION } from "../../node/command/revision_option.ts";
 import { ENGINE_NAMES, TARGET_OPTIONS } from "../../testnet/export/options.ts";
 import type { InitOptions } from "./network_init.ts";
 
@@ -18,7 +19,7 @@ export function addNetwork(program: Command): void {
       "Write the keys, genesis and configurations of a new network, one folder for each host. Without --hosts, four validators run on this machine. No file is ever overwritten.",
     )
     .argument("<directory>", "a new or empty directory");
-  withOptions(init, { ...TARGET_OPTIONS, ...FINALITY_OPTION })
+  withOptions(init, { ...TARGET_OPTIONS, ...FINALITY_OPTION, ...REVISION_OPTION })
     .option("--name <NAME>", "the name of the chain (default: sealstone)")
     .option("--template <FILE>", "a genesis template, as for `sealstone genesis` (default: the asset USD, markets and one funded account)")
     .option("--application <FILE>", "the code of your own application, which the chain runs from its first block")

@@ -9,6 +9,7 @@ import { usageFailure } from "../../node/command/failure.ts";
 import { finalityChoiceOf } from "../../node/command/finality_option.ts";
 import type { OptionValues } from "../../node/command/options.ts";
 import { type JsonChoice, printResult } from "../../node/command/result.ts";
+import { revisionChoiceOf } from "../../node/command/revision_option.ts";
 import { chainName, type ValidatorJson } from "../../node/config/genesis_file.ts";
 import { genesisTemplateSchema, readTemplate } from "../../node/config/genesis_template.ts";
 import { withApplication } from "../../node/modules/application_file.ts";
@@ -26,6 +27,7 @@ import { isLoopback } from "../../testnet/export/placement.ts";
 import { toHex } from "../../types/bytes.ts";
 import type { AccountId } from "../../types/ids.ts";
 import { isRecord } from "../../types/modules/declaration_check.ts";
+import { LATEST_REVISION } from "../../types/revisions.ts";
 import { SEALING_SUITES } from "../../types/sealing/sealing.ts";
 import { describeNetwork, type NetworkSummary, type NewAccount } from "./network_text.ts";
 
@@ -35,6 +37,7 @@ export interface InitOptions extends JsonChoice, Omit<OptionValues<typeof TARGET
   readonly template?: string;
   readonly application?: string;
   readonly finality?: string;
+  readonly revision?: string;
   readonly deploy?: EngineName;
 }
 
@@ -51,7 +54,7 @@ export async function runNetworkInit(directory: string, options: InitOptions): P
 export async function initNetwork(directory: string, options: InitOptions): Promise<NetworkSummary> {
   const target = readTarget(directory, options);
   const { name = "sealstone", application: applicationFile } = options;
-  const { finality } = finalityChoiceOf(options);
+  const chosen = { ...finalityChoiceOf(options), ...revisionChoiceOf(options) };
   const [nameError] = chainName.safeParse(name).error?.issues ?? [];
   if (nameError !== undefined) throw usageFailure(`--name ${nameError.message}`);
   const [issuer, funded] = [newAccount("issuer.seed"), newAccount("account.seed")];
@@ -67,7 +70,8 @@ export async function initNetwork(directory: string, options: InitOptions): Prom
         validators,
         modules,
         applicationFile,
-        finality,
+        ...chosen,
+        defaultRevision: LATEST_REVISION,
       }),
     accountFiles: [...(isIssuing ? [issuer] : []), ...(isFunded ? [funded] : [])].map(({ seedFile, seed }) => ({
       path: seedFile,

@@ -1,6 +1,7 @@
 /** A node's status for people. The JSON has far more, such as histograms. */
 
 import { formatTable } from "../../node/command/result.ts";
+import { LATEST_REVISION } from "../../types/revisions.ts";
 import { statusRoute } from "../../types/rpc/status.ts";
 import { select } from "../../types/schema/index.ts";
 
@@ -11,6 +12,7 @@ const statusSchema = select(statusRoute.response, [
   "validator",
   "validators",
   "height",
+  "revision?",
   "fastFromHeight?",
   "isCatchingUp",
   "hasStoppedSigning",
@@ -24,7 +26,7 @@ const statusSchema = select(statusRoute.response, [
 export function describeStatus(json: unknown): string | undefined {
   const status = statusSchema.read(json);
   if (status === undefined) return undefined;
-  const { validator, validators, peers, sealing, fastFromHeight } = status;
+  const { validator, validators, peers, sealing, revision, fastFromHeight } = status;
   const connected = peers.filter((peer) => peer.validator !== undefined).length;
   const rowIf = (name: string, text: string | null): string[][] => (text === null ? [] : [[name, text]]);
   return formatTable([
@@ -40,6 +42,10 @@ export function describeStatus(json: unknown): string | undefined {
     ...rowIf(
       "Finality",
       fastFromHeight === undefined ? null : `fast, from ${fastFromHeight === 0 ? "genesis" : `height ${fastFromHeight}`}`,
+    ),
+    ...rowIf(
+      "Revision",
+      revision === undefined ? null : `${revision}${revision < LATEST_REVISION ? `, the latest is ${LATEST_REVISION}` : ""}`,
     ),
     ...rowIf("Waiting", status.whyNotFinal),
     ...rowIf("Links", status.whyNotLinked),

@@ -57,7 +57,7 @@ export function addUpgrade(program: Command, ending: Ending): void {
   upgrade
     .command("plan")
     .description("write the plan that activates these modules and those that they need, or takes them to their next version")
-    .argument("<modules...>", "such as markets")
+    .argument("<modules...>", "such as markets, or revision for the next revision of the rules")
     .requiredOption("--height <height>", "the first block that runs the new versions, or +N for so many blocks from now")
     .requiredOption("--out <file>", "the new plan file")
     .option(...APPLICATION)

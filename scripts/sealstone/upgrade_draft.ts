@@ -3,6 +3,7 @@
 import type { NodeChoice } from "../../node/cli/node_option.ts";
 import { usageFailure } from "../../node/command/failure.ts";
 import { declaredVersionsOf, type ModuleApi } from "../../types/modules/declaration.ts";
+import { REVISION_MODULES } from "../../types/modules/revision.ts";
 import { PLAN_NAME_LENGTH_MAX } from "../../types/modules/upgrade_plan.ts";
 import { meantHint } from "../../types/near.ts";
 import type { ModulesResponse } from "../../types/rpc/module_routes.ts";
@@ -34,12 +35,15 @@ export async function draftPlan({ names, height, modules, list, choice }: DraftR
   const entries = [];
   for (const { api, planDraft } of chosen.values()) {
     const [active, latest] = [versionOf(api.name), (declaredVersionsOf(api).at(-1) as ModuleApi).version];
+    const isRevision = REVISION_MODULES.includes(api);
+    if (isRevision && active === latest) throw usageFailure(`the chain has revision ${latest} already, the latest of this release`);
     if (api.legacy?.versionLatest !== undefined && active === latest)
       throw usageFailure(`the chain runs version ${latest} of ${api.name} already`);
     const present = active === latest && api.legacy === undefined ? list.modules.find(({ name }) => name === api.name) : undefined;
     const empty = Object.fromEntries(Object.keys(api.parameters.fields).map((field) => [field, null]));
     const parameters = (await planDraft?.(choice)) ?? present?.parameters ?? empty;
-    entries.push({ name: api.name, version: active === 0 ? latest : Math.min(active + 1, latest), parameters });
+    // RV4: a revision goes up by one, from 0 too.
+    entries.push({ name: api.name, version: active === 0 && !isRevision ? latest : Math.min(active + 1, latest), parameters });
   }
   const name = names.join(", ").slice(0, PLAN_NAME_LENGTH_MAX);
   return { chainId: list.chainId, name, sequence: list.nextSequence, height, modules: entries };

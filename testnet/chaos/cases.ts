@@ -9,6 +9,7 @@ import { OWN_RUNTIME } from "../../node/command/runtimes.ts";
 import type { SimulatedModule } from "../../simulator/module_sim.ts";
 import { withChosen } from "../../simulator/modules/choice.ts";
 import { moduleArguments, quoted } from "../../simulator/modules/choice_options.ts";
+import { mapClusters } from "../../simulator/scenario/clusters.ts";
 import { withFastFinality } from "../../simulator/scenario/finality.ts";
 import { findScenario, purposeIn } from "../../simulator/scenario/library.ts";
 import type { Scenario } from "../../simulator/scenario/manifest.ts";
@@ -108,7 +109,8 @@ function soakCase(options: ChaosRunOptions, { lastsMs, validators }: NonNullable
 }
 
 function withOptions(scenario: Scenario, options: ChaosRunOptions): Scenario {
-  const chosen = withChosen(scenario, options);
+  const { revision } = options;
+  const chosen = withChosen(revision === undefined ? scenario : mapClusters(scenario, (plan) => ({ ...plan, revision })), options);
   return options.finality === "fast" ? withFastFinality(chosen) : chosen;
 }
 
@@ -125,5 +127,6 @@ function commandOf(words: readonly string[], seed: number | undefined, options: 
   const { driver, runtime } = options;
   const own = driver === "simulated" ? ["--driver simulated"] : runtime === OWN_RUNTIME ? [] : [`--runtime ${runtime}`];
   if (options.finality === "fast") own.push("--finality fast");
+  if (options.revision !== undefined) own.push(`--revision ${options.revision}`);
   return ["npm run chaos --", ...words, ...moduleArguments(options), ...own, ...(seed === undefined ? [] : [`--seed ${seed}`])].join(" ");
 }

@@ -1,14 +1,16 @@
 /** The chain of a scenario: the validators' weights, and the parameters and accounts that its clients need. */
 
 import { ed25519PublicKeyOf, signEd25519 } from "../../crypto/ed25519_sodium.ts";
+import type { DeclaredHooks } from "../../simulator/modules/declared.ts";
 import type { Scenario } from "../../simulator/scenario/manifest.ts";
+import { firstRevisionOf } from "../../simulator/scenario/revision.ts";
 import { builderKeysOf, chainParametersOf, type GenesisHooks, validatorKeysOf, workloadGenesis } from "../../simulator/workload/genesis.ts";
 import type { GivenBuilder, GivenChain } from "../network_files.ts";
 import { firstWeightsOf } from "./present_set.ts";
 
 export const ED25519 = { publicKeyOf: ed25519PublicKeyOf, sign: signEd25519 };
 
-export function chainOf(scenario: Scenario, modules: readonly GenesisHooks[]): GivenChain {
+export function chainOf(scenario: Scenario, modules: readonly (GenesisHooks & DeclaredHooks)[]): GivenChain {
   const owned = workloadGenesis({ scenario, ed25519: ED25519, modules });
   const seeds = builderKeysOf(scenario);
   const builders = (scenario.builders ?? []).map(({ strategy }, index): GivenBuilder => {
@@ -25,5 +27,6 @@ export function chainOf(scenario: Scenario, modules: readonly GenesisHooks[]): G
     builders,
     members,
     finality: scenario.finality,
+    revision: firstRevisionOf(scenario, modules),
   };
 }

@@ -4,6 +4,7 @@ import { durationOf } from "../../node/command/duration.ts";
 import { CommandFailure } from "../../node/command/failure.ts";
 import { FINALITY_OPTION, type FinalityChoice, finalityChoiceOf } from "../../node/command/finality_option.ts";
 import { choiceOf, helpOf, integerOf, type OptionValues, readOptions } from "../../node/command/options.ts";
+import { REVISION_OPTION, type RevisionChoice, revisionChoiceOf } from "../../node/command/revision_option.ts";
 import type { RuntimeChoice } from "../../node/command/runtimes.ts";
 import type { LoadedChoice } from "../../simulator/modules/choice.ts";
 import { MODULE_OPTIONS, type ModuleOptions, moduleOptionsOf } from "../../simulator/modules/choice_options.ts";
@@ -12,7 +13,7 @@ import type { TestnetModule } from "../module_testnet.ts";
 export const DRIVERS = ["process", "simulated"] as const;
 export type DriverName = (typeof DRIVERS)[number];
 
-export interface ChaosOptions extends ModuleOptions, FinalityChoice {
+export interface ChaosOptions extends ModuleOptions, FinalityChoice, RevisionChoice {
   /** Names or files. */
   readonly scenarios: readonly string[];
   /** Undefined if each scenario runs once, on its own cluster. */
@@ -70,6 +71,7 @@ export const CHAOS_OPTIONS = {
   },
   ...MODULE_OPTIONS,
   finality: { ...FINALITY_OPTION.finality, about: "fast switches fast finality on in every scenario (standard: as the scenario says)" },
+  revision: { ...REVISION_OPTION.revision, about: "the revision that every chain begins with (as the scenario says, or else the latest)" },
   from: { type: "string", value: "DIR", about: "for release_upgrade: a checkout of the older release, with its packages installed" },
   seed: { type: "string", value: "N", about: "override the scenario's seed" },
   runtime: { type: "string", value: "node|deno|mixed", about: "the runtime of real validators (that of this command)" },
@@ -119,7 +121,15 @@ export function parseChaosOptions(args: readonly string[], ownRuntime: "node" | 
     throw usage("--application and --module do not go with --from: the older release cannot run them");
   if (values.from !== undefined && values.finality === "fast")
     throw usage("--finality fast does not go with --from: the older release lacks it");
-  const chosen = { ...moduleOptionsOf(values), ...finalityChoiceOf(values), junitFile: values.junit, reportFile: values.report };
+  const revision = revisionChoiceOf(values);
+  if (values.from !== undefined && (revision.revision ?? 0) > 0) throw usage("--from needs --revision 0, which is its default");
+  const chosen = {
+    ...moduleOptionsOf(values),
+    ...finalityChoiceOf(values),
+    ...revision,
+    junitFile: values.junit,
+    reportFile: values.report,
+  };
   return { type: "run", options: { scenarios, soak, driver, checkout: values.from, seed: seedOf(values.seed), runtime, ...chosen, json } };
 }
 

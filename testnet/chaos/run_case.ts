@@ -162,13 +162,13 @@ function checkedIn(each: Case): readonly string[] {
 async function runReal(
   each: Case,
   run: Omit<ProcessRunOptions, "plan"> & LoadedChoice,
-  { loadTestnetModules, finality }: ChaosRunOptions,
+  { loadTestnetModules, finality, revision }: ChaosRunOptions,
 ): Promise<readonly Finding[]> {
   if (each.type === "story") {
     const { scripted, checkout } = each;
     const { validators } = scripted;
     const { chaos, tell } = scripted.prepare(checkout);
-    const common = { onLook: undefined, ...run, validators, chaos, tell, finality };
+    const common = { onLook: undefined, ...run, validators, chaos, tell, finality, revision };
     if (scripted.traffic !== undefined) {
       const modules = (await loadTestnetModules?.()) ?? [];
       const modulePlans = planModules(modules, scripted.traffic, { application: "ledger", kept: undefined });

@@ -4,6 +4,7 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { CommandFailure } from "../../node/command/failure.ts";
 import type { FinalityChoice } from "../../node/command/finality_option.ts";
+import type { RevisionChoice } from "../../node/command/revision_option.ts";
 import { type RuntimeChoice, runtimeOf } from "../../node/command/runtimes.ts";
 import { assert } from "../../types/assert.ts";
 import {
@@ -41,7 +42,7 @@ import { performProcessAct } from "./process_acts.ts";
 import type { LiveStatus, ValidatorState } from "./status.ts";
 import { storeOf } from "./store_faults.ts";
 
-export interface LiveOptions extends LiveModulesOptions, SignaturesChoice, FinalityChoice {
+export interface LiveOptions extends LiveModulesOptions, SignaturesChoice, FinalityChoice, RevisionChoice {
   readonly name: string;
   readonly directory: string;
   readonly application: ApplicationName;
@@ -331,7 +332,7 @@ function clusterPartsOf(
 }
 
 function processOptionsOf(options: LiveOptions) {
-  const { runtime, application, applicationFile, parameters, control, signatures, finality, isDevChain, name } = options;
+  const { runtime, application, applicationFile, parameters, control, signatures, finality, revision, isDevChain, name } = options;
   return {
     runtime,
     application,
@@ -340,6 +341,7 @@ function processOptionsOf(options: LiveOptions) {
     control,
     signatures,
     finality,
+    revision,
     devName: isDevChain === true ? name : undefined,
   };
 }

@@ -3,6 +3,7 @@
 import { usageFailure } from "../../node/command/failure.ts";
 import { FINALITY_OPTION, type FinalityChoice, finalityChoiceOf } from "../../node/command/finality_option.ts";
 import { choiceOf, integerOf, type OptionTable, type OptionValues } from "../../node/command/options.ts";
+import { REVISION_OPTION, type RevisionChoice, revisionChoiceOf } from "../../node/command/revision_option.ts";
 import { OWN_RUNTIME, type RuntimeChoice } from "../../node/command/runtimes.ts";
 import { type ApplicationChoice, applicationChoiceOf } from "../../node/modules/application_option.ts";
 import { CLUSTERS_OPTION, type ClustersChoice, clustersOf } from "../clusters/options.ts";
@@ -14,7 +15,7 @@ import { SIGNATURES_OPTION, type SignaturesChoice, signaturesOf } from "../signa
 import { LIVE_LOAD_MAX } from "./commands.ts";
 
 /** What to start. It is plain JSON, because `up` passes it to the host process. */
-export interface HostPlan extends ApplicationChoice, SignaturesChoice, FinalityChoice, ClustersChoice {
+export interface HostPlan extends ApplicationChoice, SignaturesChoice, FinalityChoice, RevisionChoice, ClustersChoice {
   readonly name: string;
   /** Undefined for the default port, or a nearby one if that is taken. */
   readonly port: number | undefined;
@@ -60,6 +61,7 @@ export const UP_OPTIONS = {
   ...RECEIPTS_OPTIONS,
   ...SIGNATURES_OPTION,
   ...FINALITY_OPTION,
+  ...REVISION_OPTION,
 } as const;
 
 export const upOptionsOf = (modules: readonly TestnetModule[]): OptionTable => ({ ...UP_OPTIONS, ...moduleOptionsOf(modules) });
@@ -88,6 +90,7 @@ export function hostPlanOf(values: OptionValues<typeof UP_OPTIONS>, modules: rea
     receipts: receiptsOf(values, network),
     ...signaturesOf(values),
     ...finalityChoiceOf(values),
+    ...revisionChoiceOf(values),
     modulePlans,
     moduleName: activatedOf(modules, { moduleName: values.module, application: choice.application }).at(-1)?.name,
     parameters: givenParametersOf(values, choice),

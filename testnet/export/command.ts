@@ -6,6 +6,7 @@ import process from "node:process";
 import { chainIdOf } from "../../crypto/hashes.ts";
 import { withFinality } from "../../crypto/planned_finality.ts";
 import { withLatestMarkets } from "../../crypto/planned_markets.ts";
+import { withRevision } from "../../crypto/planned_revision.ts";
 import { EXIT_CODES } from "../../node/command/failure.ts";
 import { createOutput } from "../../node/command/output.ts";
 import { validatorFromJson } from "../../node/config/genesis_file.ts";
@@ -14,6 +15,7 @@ import { toHex } from "../../types/bytes.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import { Epoch, TimestampMs } from "../../types/ids.ts";
 import { DEFAULT_MARKET_FIGURES } from "../../types/markets/markets.ts";
+import { LATEST_REVISION } from "../../types/revisions.ts";
 import { withTestnetSymbols } from "../dev_chain.ts";
 import type { ModuleService, TestnetModule } from "../module_testnet.ts";
 import { activatedOf, activationPlanOf } from "../modules/activation.ts";
@@ -48,7 +50,8 @@ export async function exportTestnet(options: ExportOptions, modules: readonly Te
 }
 
 /** All clusters fund the same accounts. TN36: where a module has a service, they activate it, and the issuer is their venue. */
-async function testnetOf({ application, finality, clusters = 1 }: ExportOptions, modules: readonly TestnetModule[]): Promise<NewNetwork> {
+async function testnetOf(options: ExportOptions, modules: readonly TestnetModule[]): Promise<NewNetwork> {
+  const { application, finality, revision = LATEST_REVISION, clusters = 1 } = options;
   const [issuer, ...accounts] = deriveAccounts(randomBytes(32), ACCOUNTS + 1);
   assert(issuer !== undefined, "the first derived account is the issuer");
   const isLedger = application === "ledger";
@@ -58,11 +61,12 @@ async function testnetOf({ application, finality, clusters = 1 }: ExportOptions,
   const services = served.flatMap(({ service }) => (service === undefined ? [] : servicesOf(service, clusters)));
   const funded = [...accounts, ...(plan === undefined ? [] : [issuer]), ...services];
   const assets = isLedger ? [{ asset: FEE_ASSET, decimals: 6, issuer: issuer.account }] : [];
+  const withRules = (genesis: Genesis): Genesis => withRevision(withFinality(genesis, finality), revision);
   const withModules = (genesis: Genesis): Genesis => {
-    if (plan === undefined) return withFinality(genesis, finality);
+    if (plan === undefined) return withRules(genesis);
     const markets = { ...DEFAULT_MARKET_FIGURES, venue: issuer.account, subaccountFee: 1_000n };
     const named = withTestnetSymbols(plan, { assets, registrar: issuer.account });
-    return withFinality(withLatestMarkets({ ...genesis, markets, plan: named }), finality);
+    return withRules(withLatestMarkets({ ...genesis, markets, plan: named }));
   };
   return {
     services,

@@ -5,6 +5,7 @@ import { isAbsolute } from "node:path";
 import { usageFailure } from "../../node/command/failure.ts";
 import { FINALITY_OPTION, type FinalityChoice, finalityChoiceOf } from "../../node/command/finality_option.ts";
 import { choiceOf, helpOf, integerOf, JSON_OPTION, type OptionValues, readOptionsAndWords } from "../../node/command/options.ts";
+import { REVISION_OPTION, type RevisionChoice, revisionChoiceOf } from "../../node/command/revision_option.ts";
 import { applicationChoiceOf } from "../../node/modules/application_option.ts";
 import { VALIDATORS_MAX } from "../../types/limits.ts";
 import { CLUSTERS_OPTION, type ClustersChoice, clustersOf } from "../clusters/options.ts";
@@ -27,7 +28,7 @@ export interface Target<Name = EngineName | "plain"> extends ClustersChoice {
   readonly usesIpv6: boolean;
 }
 
-export interface ExportOptions extends Target<EngineName>, SignaturesChoice, FinalityChoice {
+export interface ExportOptions extends Target<EngineName>, SignaturesChoice, FinalityChoice, RevisionChoice {
   readonly application: ApplicationName;
   readonly json: boolean;
 }
@@ -58,6 +59,7 @@ const OPTIONS = {
   application: { type: "string", value: "ledger|null", about: "the ledger, or an application that only orders bytes (default: ledger)" },
   ...SIGNATURES_OPTION,
   ...FINALITY_OPTION,
+  ...REVISION_OPTION,
   json: JSON_OPTION,
   help: { type: "boolean", short: "h", about: "show this help" },
 } as const;
@@ -85,7 +87,14 @@ export function parseExportOptions(args: readonly string[]): ParsedExportOptions
   if (applicationFile !== undefined) throw usageFailure(APPLICATION_NOT_COPIED);
   return {
     type: "export",
-    options: { ...target, ...signaturesOf(values), ...finalityChoiceOf(values), application, json: values.json === true },
+    options: {
+      ...target,
+      ...signaturesOf(values),
+      ...finalityChoiceOf(values),
+      ...revisionChoiceOf(values),
+      application,
+      json: values.json === true,
+    },
   };
 }
 

@@ -118,6 +118,7 @@ export const statusRoute = defineRoute({
       hasStoppedSigning: t.bool,
       waitingFor: t.string.describe("what finality waits for, for programs"),
       whyNotFinal: t.nullable(t.string).describe("the same for people; null: nothing waits"),
+      revision: t.optional(t.u32).describe("the revision of the rules at `executedHeight`; absent up to release 0.3.0"),
       fastFromHeight: t.optional(height).describe("fast finality is on from this height, 0 for genesis; absent: it is off"),
       finality: durations,
       fastFinality: t.optional(fastFinality).describe("only once fast finality is on; counted since the node started"),

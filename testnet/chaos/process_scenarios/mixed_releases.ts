@@ -4,6 +4,7 @@
 import { CommandFailure } from "../../../node/command/failure.ts";
 import type { FinalityChoice } from "../../../node/command/finality_option.ts";
 import type { Output } from "../../../node/command/output.ts";
+import type { RevisionChoice } from "../../../node/command/revision_option.ts";
 import type { RuntimeChoice } from "../../../node/command/runtimes.ts";
 import type { Finding } from "../../control/conclusion.ts";
 import { claimDirectory, testnetDirectoryOf } from "../../control/directories.ts";
@@ -14,7 +15,7 @@ import { untilAborted } from "../waiting.ts";
 import type { ProcessScenario } from "./scenario.ts";
 import { describeScenario, stageOf } from "./stage.ts";
 
-export interface MixedReleasesOptions extends FinalityChoice {
+export interface MixedReleasesOptions extends FinalityChoice, RevisionChoice {
   readonly chaos: Partial<ChaosRun> | undefined;
   readonly tell: ReturnType<ProcessScenario["prepare"]>["tell"];
   /** Other terminals find the testnet under this name. */
@@ -42,6 +43,7 @@ export async function runMixedReleases(options: MixedReleasesOptions): Promise<r
     ...(options.active && { modules: options.active, moduleName: options.active.at(-1)?.name }),
     ...options.traffic,
     finality: options.finality,
+    revision: options.revision,
     chaos: { timing: TIMING, late: [], begin: [], seed: 0, ...chaos },
     onProgress: (text) => output.live(text),
     onDown: () => down.abort(new CommandFailure("usage", `${name} was stopped before the verdict`)),

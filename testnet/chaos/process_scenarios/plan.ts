@@ -1,6 +1,7 @@
 /** Wraps a process scenario as a scenario without faults, so that it gets the clients and all checkers. */
 
 import type { FinalityChoice } from "../../../node/command/finality_option.ts";
+import type { RevisionChoice } from "../../../node/command/revision_option.ts";
 import { type LoadedChoice, withChosen } from "../../../simulator/modules/choice.ts";
 import { scenario } from "../../../simulator/scenario/build.ts";
 import { assert } from "../../../types/assert.ts";
@@ -10,12 +11,13 @@ import type { ProcessScenario } from "./scenario.ts";
 
 export function planProcessScenario(
   { name, validators }: Pick<ProcessScenario, "name" | "validators">,
-  choice: LoadedChoice & FinalityChoice,
+  choice: LoadedChoice & FinalityChoice & RevisionChoice,
   chaos: Partial<ChaosRun> = {},
 ): ProcessPlan {
   const plain = scenario(name, {
     validators,
     finality: choice.finality ?? "standard",
+    ...(choice.revision !== undefined && { revision: choice.revision }),
     protocol: { deltaMsMin: 100, deltaMsMax: 2_000 },
     workload: { perSecond: 20, mix: { transfer: 1 } },
     phases: { settleMsMax: 60_000 },

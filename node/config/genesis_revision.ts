@@ -1,0 +1,33 @@
+/** RV1: applies `--revision` to a new genesis. */
+
+import { revisionOf, withRevision } from "../../crypto/planned_revision.ts";
+import type { Genesis } from "../../types/genesis.ts";
+import type { ModuleApi } from "../../types/modules/declaration.ts";
+import { revision as declaration } from "../../types/modules/revision.ts";
+import { usageFailure } from "../command/failure.ts";
+import type { RevisionChoice } from "../command/revision_option.ts";
+
+export interface RevisionTerms extends RevisionChoice {
+  /** For a genesis that has no revision, if none was chosen. */
+  readonly fallback: number;
+  /** E16: that of the state that a successor chain begins with. */
+  readonly inherited?: number | undefined;
+  /** The user's own, which replaces the module if it has its id or name. */
+  readonly application?: Pick<ModuleApi, "id" | "name"> | undefined;
+}
+
+/** Throws CommandFailure "usage" if the genesis or the application excludes the choice. */
+export function withChosenRevision(genesis: Genesis, { revision, fallback, inherited = 0, application }: RevisionTerms): Genesis {
+  const { id, name } = declaration;
+  const present = Math.max(inherited, revisionOf(genesis));
+  const isTaken =
+    present === 0 && (application?.name === name || [application, ...(genesis.plan?.modules ?? [])].some((each) => each?.id === id));
+  if (revision === undefined) return present > 0 || isTaken ? genesis : withRevision(genesis, fallback);
+  if (revision === present) return genesis;
+  if (isTaken) throw usageFailure(`--revision ${revision} needs the module id ${id} and the name "${name}"; give your application others`);
+  if (revision < inherited)
+    throw usageFailure(`--revision ${revision}: the old chain has revision ${inherited}, which its state passes on`);
+  if (revisionOf(genesis) > 0)
+    throw usageFailure(`--revision ${revision} contradicts the module ${name} in the genesis; remove one of them`);
+  return withRevision(genesis, revision);
+}
