@@ -1,6 +1,7 @@
 /** Planted bugs in the kernel's runtime for declared modules and in upgrade plans (ledger/modules/SPEC.md). */
 
 import type { Mutant } from "../mutants/mutant.ts";
+import { REVISION_BUGS } from "./revision_mutants.ts";
 
 const ENTRIES = "ledger/modules/entry_store.ts";
 const FRAME = "ledger/modules/frame.ts";
@@ -198,6 +199,24 @@ const BUGS: readonly Omit<Mutant, "class">[] = [
     needs: "Several blocks executed in one step, since the driver otherwise stops first.",
     test: "test/ledger/modules/upgrades.test.ts",
   },
+  {
+    name: "successor-modules-see-old-chain-id",
+    rule: "UP8",
+    file: "ledger/modules/module_instance.ts",
+    find: "chainId: state.meta.chainId,",
+    replace: "chainId: firstChainId(state),",
+    also: [
+      {
+        file: "ledger/modules/module_instance.ts",
+        find: "function contextOf(",
+        replace:
+          "const firstChainId = ({ meta, options }) => (meta.height === 0 && options.genesis.origin?.chainId) || meta.chainId;\nfunction contextOf(",
+      },
+    ],
+    what: "The modules of a successor chain have the old chain's id until their node loads a snapshot.",
+    needs: "A successor chain, which no simulated cluster has.",
+    test: "test/ledger/successor_twin.test.ts",
+  },
 ];
 
-export const KERNEL_MUTANTS: readonly Mutant[] = BUGS.map((bug) => ({ ...bug, class: "kernel" }));
+export const KERNEL_MUTANTS: readonly Mutant[] = [...BUGS, ...REVISION_BUGS].map((bug) => ({ ...bug, class: "kernel" }));

@@ -10,7 +10,7 @@ export const revision = defineModule({ id: 25, name: "revision", version: 1 });
 /** The declaration of each revision, from 1. A released one stays, since stored chains name it. */
 export const REVISION_MODULES: readonly ModuleApi[] = [revision];
 
-/** RV4: the least distance between two raises. No header names an executed height that lies further back. */
+/** RV4: the least distance between two raises. It is far more than execution can lag behind a block with content. */
 export const RAISE_HEIGHTS_APART = 4_096;
 
 assert(

@@ -1,0 +1,173 @@
+/** Which changes the kernel, modules, shards and the engine see, and from which height. */
+
+import t from "tap";
+import { chainIdOf } from "../../../crypto/hashes.ts";
+import { withFinality } from "../../../crypto/planned_finality.ts";
+import { withRevision } from "../../../crypto/planned_revision.ts";
+import { plannedModuleOf } from "../../../crypto/table_proof.ts";
+import { implement } from "../../../ledger/modules/interface.ts";
+import { findStepError, revisionAt } from "../../../ledger/upgrades/revision_step.ts";
+import { createApplication } from "../../../node/machine/application.ts";
+import { warnOfOlderRevision } from "../../../node/machine/upgrade_watch.ts";
+import { testGenesis } from "../../../test/ledger/ledger_world.ts";
+import { genesisPlanOf, ModuleWorld, PLANNED_NOTES } from "../../../test/ledger/modules/module_world.ts";
+import { MODULES, STATES } from "../../../test/support/modules.ts";
+import { defineModule } from "../../../types/modules/declaration.ts";
+import { REVISION_MODULES, revision } from "../../../types/modules/revision.ts";
+import { planOperations } from "../../../types/modules/upgrade_plan.ts";
+import { CHANGES, changesOf, LATEST_REVISION } from "../../../types/revisions.ts";
+
+const ENTRY = plannedModuleOf(REVISION_MODULES[0]);
+const numberOf = (changes) => Array.from({ length: LATEST_REVISION + 1 }, (_, each) => changesOf(each)).indexOf(changes);
+const revisionsAt = (application, heights) => heights.map((height) => numberOf(application.query("changesAt", height)));
+
+/** A module that notes the revision under which each of its hooks runs. */
+function createWitness() {
+  const seen = [];
+  const state = implement(defineModule({ id: 200, name: "witness", version: 1 }), ({ changes }) => ({
+    activate: () => void seen.push(`activate ${numberOf(changes)}`),
+    endBlock: ({ height }) => void seen.push(`${height}: ${numberOf(changes)}`),
+  }));
+  return { seen, state, planned: plannedModuleOf(state.api) };
+}
+
+t.test("RV3, RV4: a raise holds from its height, also after a snapshot and a repeated entry", async (t) => {
+  const world = new ModuleWorld();
+  world.send(planOperations(world.sign(world.plan([ENTRY], { height: 5 }))));
+  world.advanceTo(4);
+  t.strictSame([world.ledger.modules.revision, ...revisionsAt(world.ledger, [0, 4, 5])], [0, 0, 0, 0]);
+  world.execute();
+  for (const ledger of [world.ledger, world.twin()]) t.strictSame(revisionsAt(ledger, [0, 4, 5, 6]), [0, 0, 1, 1]);
+  t.equal(world.upgrade(PLANNED_NOTES, ENTRY), true);
+  for (const ledger of [world.ledger, world.twin()]) t.strictSame(revisionsAt(ledger, [4, 5, 6, 8]), [0, 1, 1, 1]);
+  t.equal(world.twin().modules.revision, 1);
+});
+
+t.test("RV2: a module starts under the revision of its own plan, and an active one follows at that height", async (t) => {
+  const fresh = createWitness();
+  new ModuleWorld({ states: [fresh.state] }).upgrade(ENTRY, fresh.planned);
+  t.strictSame(fresh.seen, ["activate 1", "3: 1"]);
+  const active = createWitness();
+  const world = ModuleWorld.with(active.state);
+  world.upgrade(ENTRY);
+  t.strictSame(active.seen, ["activate 0", "1: 0", "2: 0", "3: 1"]);
+  world.twin().execute(world.block());
+  t.equal(active.seen.at(-1), "4: 1", "after a snapshot");
+});
+
+t.test("RV2: a dropped plan takes the revision back", async (t) => {
+  const { seen, state } = createWitness();
+  const failing = implement(defineModule({ id: 201, name: "failing", version: 1 }), () => ({
+    activate() {
+      throw new Error("it cannot start");
+    },
+  }));
+  const world = new ModuleWorld({ states: [state, failing], genesis: { plan: genesisPlanOf(plannedModuleOf(state.api)) } });
+  t.equal(world.upgrade(ENTRY, plannedModuleOf(failing.api)), false);
+  t.strictSame([world.ledger.modules.revision, ...revisionsAt(world.ledger, [2, 3]), seen.at(-1)], [0, 0, 0, "3: 0"]);
+  t.equal(world.upgrade({ ...ENTRY, parameters: Uint8Array.of(...ENTRY.parameters, 1) }), false);
+  t.equal(world.ledger.modules.revision, 0);
+  t.equal(world.upgrade(ENTRY), true);
+});
+
+t.test("RV4: a plan raises by one, 4,096 blocks or more after the last raise", async (t) => {
+  const rows = [
+    [[0, 0], [1, 7], undefined],
+    [[0, 0], [2, 7], /revision 0, and a plan can only raise that by one/],
+    [[0, 0], [2, 0], undefined],
+    [[1, 0], [2, 7], undefined],
+    [[1, 7], [1, 8], undefined],
+    [[1, 7], [2, 4_102], /height of 4103 or more/],
+    [[1, 7], [2, 4_103], undefined],
+    [[1, 7], [3, 9_000], /by one/],
+    [[2, 7], [1, 9_000], /by one/],
+  ];
+  const stepOf = ([number, fromHeight]) => ({ revision: number, fromHeight });
+  for (const [active, next, error] of rows)
+    t[error === undefined ? "equal" : "match"](findStepError(stepOf(active), stepOf(next)), error, `${active} to ${next}`);
+  t.strictSame(
+    [4_102, 4_103].map((height) => revisionAt(stepOf([2, 4_103]), height)),
+    [1, 2],
+  );
+});
+
+t.test("RV4: no plan replaces the module by another of its id", async (t) => {
+  const own = implement(defineModule({ id: revision.id, name: "own", version: 2 }), () => ({}));
+  const world = new ModuleWorld({ genesis: withRevision({}, 1), ledger: { modules: [...STATES, own] } });
+  t.equal(world.upgrade(plannedModuleOf(own.api)), false);
+  t.match(world.result.moduleFailures, [{ message: /the chain has revision 1/ }]);
+  t.equal(world.ledger.modules.revision, 1);
+});
+
+t.test("RV1: a genesis has its revision from height 0, and so has the successor of a chain that raised it", async (t) => {
+  t.strictSame(revisionsAt(new ModuleWorld({ genesis: withRevision({}, 1) }).ledger, [0]), [1]);
+  const successorOf = (old, more = {}) => {
+    const snapshot = old.ledger.snapshot();
+    const origin = { chainId: old.chainId, height: snapshot.height, stateRoot: snapshot.root };
+    return new ModuleWorld({ genesis: { balances: [], origin, ...more }, ledger: { readInheritance: () => snapshot } }).ledger;
+  };
+  const old = new ModuleWorld();
+  old.send(planOperations(old.sign(old.plan([ENTRY], { height: 3 }))));
+  t.strictSame(revisionsAt(successorOf(old), [0, 3]), [0, 0], "a pending raise is void");
+  t.strictSame(revisionsAt(successorOf(old, withRevision({}, 1)), [0]), [1]);
+  old.advanceTo(3);
+  t.strictSame(revisionsAt(successorOf(old), [0, 2]), [1, 1]);
+});
+
+t.test("RV1, FF15: the chain id covers the revision, and beside it the finality", async (t) => {
+  const fast = withFinality(testGenesis(), "fast");
+  const ids = [testGenesis(), withRevision(testGenesis(), 1), withRevision(fast, 1)].map(chainIdOf);
+  t.equal(new Set(ids).size, 3);
+  t.equal(chainIdOf(withRevision(fast, 0)), ids[0]);
+});
+
+t.test("RV1, UP7: a node without the revision stops before its height, and rather than load its snapshot", async (t) => {
+  const older = { ledger: { modules: STATES.filter(({ api }) => !REVISION_MODULES.includes(api)) } };
+  const world = new ModuleWorld(older);
+  t.throws(() => world.upgrade(ENTRY), /at height 3 needs what this node lacks: module 25 in version 1/);
+  t.equal(world.ledger.height, 2);
+  const raised = new ModuleWorld();
+  raised.upgrade(ENTRY);
+  t.throws(() => new ModuleWorld(older).ledger.restore(raised.ledger.snapshot()), /state at height 3 needs what this node lacks/);
+  const later = { ...ENTRY, version: LATEST_REVISION + 1, declaration: "7".repeat(64) };
+  t.throws(() => new ModuleWorld().upgrade(later), /lacks: the module revision in version/);
+});
+
+t.test("RV1: an application with the module's id raises nothing", async (t) => {
+  const world = ModuleWorld.with(implement(defineModule({ id: revision.id, name: "own", version: 1 }), () => ({})));
+  t.strictSame([world.ledger.modules.revision, ...revisionsAt(world.ledger, [0])], [0, 0]);
+});
+
+function open(application, change) {
+  const base = testGenesis();
+  const genesis = change({ ...base, application, parameters: { ...base.parameters, builderBondMin: 0n } });
+  return createApplication({ genesis, chainId: chainIdOf(genesis), switches: {}, stateFile: "", modules: MODULES }, { warn: t.fail });
+}
+
+t.test("RV1: the null application has the revision of its genesis, with either finality", async (t) => {
+  for (const finality of ["standard", "fast"]) {
+    for (const number of [0, 1]) {
+      const node = await open("null", (genesis) => withRevision(withFinality(genesis, finality), number));
+      t.strictSame([node.revision(), ...revisionsAt(node.application, [0, 9])], [number, number, number]);
+      t.equal(node.application.query("fastFromHeight"), finality === "fast" ? 0 : undefined);
+    }
+  }
+  const withNotes = (genesis) => withRevision({ ...genesis, plan: genesisPlanOf(PLANNED_NOTES) }, 1);
+  await t.rejects(open("null", withNotes), /modules run in the application "ledger"/);
+});
+
+t.test("RV2: a node below the latest revision says what stays open, and how to raise it", async (t) => {
+  const linesOf = async (application, number) => {
+    const lines = [];
+    warnOfOlderRevision(await open(application, (genesis) => withRevision(genesis, number)), { warn: (_, line) => lines.push(line) });
+    return lines;
+  };
+  const [line] = await linesOf("ledger", 0);
+  t.match(line, /^at height 0 this chain has revision 0 of the rules, and the latest is \d\. .*sealstone upgrade plan revision$/);
+  t.strictSame(
+    Object.values(CHANGES).filter(({ without }) => !line.includes(without)),
+    [],
+  );
+  t.match(await linesOf("null", 0), [/Only a new chain can raise it/]);
+  t.strictSame(await linesOf("ledger", LATEST_REVISION), []);
+});

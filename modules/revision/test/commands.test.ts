@@ -1,0 +1,134 @@
+/** The option `--revision` of the commands that create a chain, and the plan that raises it. No node runs here. */
+
+import { mkdtempSync } from "node:fs";
+import { dirname, join } from "node:path";
+import t from "tap";
+import { revisionOf } from "../../../crypto/planned_revision.ts";
+import { readGenesis } from "../../../node/config/genesis_file.ts";
+import { withChosenRevision } from "../../../node/config/genesis_revision.ts";
+import { loadBlsSuite } from "../../../node/machine/bls_suite.ts";
+import { loadSealingSuite } from "../../../node/machine/sealing_suite.ts";
+import { runCommandLine } from "../../../node/operator/command_line.ts";
+import { initNetwork } from "../../../scripts/sealstone/network_init.ts";
+import { draftPlan } from "../../../scripts/sealstone/upgrade_draft.ts";
+import { expandSeed } from "../../../simulator/scenario/expand.ts";
+import { firstRevisionOf, seedWithRevision } from "../../../simulator/scenario/revision.ts";
+import { createFolder } from "../../../test/applications/folder.ts";
+import { testGenesis } from "../../../test/ledger/ledger_world.ts";
+import { makeKeys, said } from "../../../test/released/local_nodes.ts";
+import { MODULES } from "../../../test/support/modules.ts";
+import { modules } from "../../../test/support/simulator.ts";
+import { readCases } from "../../../testnet/chaos/cases.ts";
+import { parseChaosOptions } from "../../../testnet/chaos/options.ts";
+import { planProcessScenario } from "../../../testnet/chaos/process_scenarios/plan.ts";
+import { embeddedPlanOf } from "../../../testnet/embedded.ts";
+import { exportTestnet } from "../../../testnet/export/command.ts";
+import { parseExportOptions } from "../../../testnet/export/options.ts";
+import { openNetworkFiles } from "../../../testnet/kept_network.ts";
+import { writeNetworkFiles } from "../../../testnet/network_files.ts";
+import { parametersFor } from "../../../testnet/parameters.ts";
+import { LATEST_REVISION as LATEST } from "../../../types/revisions.ts";
+
+const { write } = createFolder(t);
+const folder = dirname(write("empty", ""));
+const newDirectory = () => mkdtempSync(join(folder, "network-"));
+const applicationOf = (id, name) =>
+  write(
+    `${name}.mjs`,
+    `import { defineApplication } from "sealstone/engine";
+     export const application = defineApplication({ id: ${id}, name: "${name}", operations: {}, execute: {} });`,
+  );
+const CLASHING = [applicationOf(25, "clash"), applicationOf(200, "revision")];
+
+t.test("RV1: genesis stays at revision 0 and warns, unless --revision or the template chooses", async (t) => {
+  const ledger = write("ledger.json", JSON.stringify({ assets: [{ asset: 0, decimals: 6, issuer: "ab".repeat(32) }] }));
+  const [out, validator] = [join(folder, "genesis.json"), await makeKeys(folder, "v0")];
+  const make = async (template, ...more) => {
+    const args = ["genesis", "--name", "n", "--out", out, "--template", template, ...more, validator];
+    const { code, text } = await said(() => runCommandLine(args, { modules: MODULES }));
+    const ids = code === 0 && ((await readGenesis(out)).plan?.modules.map(({ id }) => id) ?? []);
+    return code === 0 ? `${ids}${/The chain has revision 0 of the rules.* Add --revision \d/.test(text) ? " warned" : ""}` : text;
+  };
+  t.equal(await make(ledger), " warned");
+  t.equal(await make(ledger, "--revision", "0"), "");
+  t.equal(await make(ledger, "--revision", "1", "--finality", "fast", "--application", applicationOf(200, "own")), "24,25,200");
+  t.equal(await make(write("null.json", '{ "application": "null" }'), "--revision", "1"), "25");
+  const { plan } = await readGenesis(out);
+  const named = write(
+    "named.json",
+    JSON.stringify({ application: "null", plan: { ...plan, modules: [{ ...plan.modules[0], parameters: "" }] } }),
+  );
+  t.equal(await make(named), "25");
+  t.match(await make(named, "--revision", "0"), /contradicts the module revision/);
+  for (const file of CLASHING) t.match(await make(ledger, "--revision", "1", "--application", file), /give your application others/);
+  t.match(await make(ledger, "--revision", `${LATEST + 1}`), /--revision must be a whole number from 0 to/);
+});
+
+t.test("RV1, E16: a successor chain can raise the revision that it inherits, and cannot lower it", async (t) => {
+  const genesis = testGenesis();
+  t.equal(revisionOf(withChosenRevision(genesis, { revision: 1, fallback: 0, inherited: 0 })), 1);
+  for (const revision of [undefined, 1]) t.equal(withChosenRevision(genesis, { revision, fallback: 0, inherited: 1 }), genesis);
+  t.throws(() => withChosenRevision(genesis, { revision: 0, fallback: 0, inherited: 1 }), /the old chain has revision 1/);
+});
+
+t.test("RV1: network init and testnet export begin with the latest revision, where the application allows it", async (t) => {
+  const init = async (options) => {
+    const { directory } = await initNetwork(newDirectory(), { validators: "1", ...options });
+    return revisionOf(await readGenesis(join(directory, "127.0.0.1", "genesis.json")));
+  };
+  t.strictSame([await init({}), await init({ revision: "0" }), await init({ application: CLASHING[0] })], [LATEST, 0, 0]);
+  const exported = async (...more) =>
+    (await exportTestnet(parseExportOptions(["k8s", newDirectory(), "--validators", "1", ...more]).options, [])).geneses.map(revisionOf);
+  t.strictSame([await exported(), await exported("--revision", "0")], [[LATEST], [0]]);
+});
+
+t.test("RV1, TN20: a testnet begins with the latest revision, but not without receipts or with older nodes", async (t) => {
+  const [{ suite: bls }, sealing] = await Promise.all([loadBlsSuite(), loadSealingSuite()]);
+  const usual = { validators: 1, builders: 0, accounts: 1, takesBids: false, application: "ledger", receipts: true, bls, sealing };
+  const make = (more) => writeNetworkFiles({ directory: newDirectory(), ...usual, parameters: parametersFor("ledger", 0), ...more });
+  const rows = [
+    [{}, LATEST],
+    [{ application: "null", receipts: false }, LATEST],
+    [{ revision: 0 }, 0],
+    [{ receipts: false }, 0],
+    [{ receipts: false, finality: "fast" }, 0],
+    [{ isForOlderNodes: true }, 0],
+    [{ applicationFile: CLASHING[1] }, 0],
+  ];
+  for (const [more, revision] of rows) t.equal(revisionOf((await make(more)).genesis), revision, JSON.stringify(more));
+  const { directory } = await make({ revision: 0 });
+  const reopen = (more) => openNetworkFiles(directory, { validators: 1, builders: 0 }, { takesBids: false, ...more });
+  t.equal(revisionOf((await reopen({})).genesis), 0);
+  await t.rejects(reopen({ revision: 1 }), /--revision 1 contradicts the genesis/);
+  t.equal(embeddedPlanOf({ revision: 0 }, []).revision, 0);
+  t.throws(() => embeddedPlanOf({ revision: 1, receipts: false }, []), /receipts: false needs revision 0/);
+});
+
+t.test("RV1: chaos --revision reaches the genesis and the replay command", async (t) => {
+  const optionsOf = (...args) => ({ ...parseChaosOptions(args, "node").options, modules, chosen: [] });
+  t.equal(readCases(optionsOf("--scenario", "halves"))[0].plan.plan.chaos.chain.revision, LATEST);
+  const options = optionsOf("--scenario", "halves", "--revision", "0");
+  t.match(readCases(options)[0], { plan: { plan: { chaos: { chain: { revision: 0 } } } }, replayCommand: / --revision 0/ });
+  t.equal(planProcessScenario({ name: "scripted", validators: 4 }, options).chaos.chain.revision, 0);
+  t.throws(() => optionsOf("--scenario", "release_upgrade", "--from", ".", "--revision", "1"), /--from needs --revision 0/);
+});
+
+t.test("RV4: upgrade plan revision names the next one, with nothing to fill in", async (t) => {
+  const draft = (active) => {
+    const list = { chainId: "c".repeat(64), nextSequence: 3, modules: active, configured: [] };
+    return draftPlan({ names: ["revision"], height: 90, modules: MODULES, list, choice: {} });
+  };
+  t.strictSame((await draft([])).modules, [{ name: "revision", version: 1, parameters: {} }]);
+  await t.rejects(draft([{ name: "revision", version: LATEST }]), /has revision \d already/);
+});
+
+t.test("SC11: most seeds have the latest revision, some stay below it, and some raise it", async (t) => {
+  const kinds = { latest: 0, older: 0, raised: 0 };
+  for (let seed = 1; seed <= 100; seed++) {
+    const scenario = seedWithRevision(expandSeed(seed), modules);
+    kinds[firstRevisionOf(scenario, modules) === LATEST ? "latest" : scenario.modules === undefined ? "older" : "raised"]++;
+  }
+  t.ok(kinds.latest > 50 && kinds.older >= 5 && kinds.raised >= 5, JSON.stringify(kinds));
+  const replaced = modules.filter(({ name }) => name !== "revision");
+  t.equal(firstRevisionOf({}, replaced), 0, "an application has replaced the module");
+});

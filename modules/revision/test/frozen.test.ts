@@ -1,0 +1,60 @@
+/** RV5, RV6: what releases have fixed. A plan signs declarations and no code, so nothing else would show that a released revision has
+ *  changed. Never edit an entry here: a release only adds some. */
+
+import t from "tap";
+import { declarationHashOf } from "../../../crypto/table_proof.ts";
+import { withAllVersions } from "../../../ledger/upgrades/known_modules.ts";
+import { MODULES } from "../../../test/support/modules.ts";
+import { CHANGES, changesOf, LATEST_REVISION, openAt } from "../../../types/revisions.ts";
+
+/** By revision, the changes in force. */
+const RELEASED_REVISIONS = [[]];
+
+/** No release has it, so its changes and its declaration may still grow. A release moves it into the other two lists. */
+const OPEN_REVISION = 1;
+
+/** By module and version. */
+const RELEASED_DECLARATIONS = {
+  "markets 1": "4fc6dc56782f2fbf366aefc9a8f5b06bdaa6333225603652054e425b1fb3d7b2",
+  "markets 2": "643070562fd752281d7e62255848bceff7e97280a6e8896694ed810cbed236b2",
+  "members 1": "67adaa662f0ddaa917183f29d9cf6cdcde4d261b42ad727aeca8f2e28a8c478f",
+  "builders 1": "c78e85ebe12d790b6bed1fb6acc311ad9e7cc04f1c5b607e42958836d45fb7f2",
+  "symbols 1": "45bc5232f454dfad216df0f13823f0506d1e8db03794d2cbbc67967379044fb7",
+  "venue 1": "b73523b2c52a76a0fccc9c2c4accb31327251dbd405b57b1382e2a7dad594782",
+  "oracles 1": "aa666e9ef171986d2058c18eb24b4c31a85d7720c075351efd1f9c0bd3b583c7",
+  "margin 1": "491a6b9bf28f308c915d663527a2b1dfe2536198f2d95dedb476f629baae5feb",
+  "options 1": "aa3cb05d6a4ada24cae2d8ec7e0f484f549a85c12887ba8033650d3089797064",
+  "lending 1": "44534b5f0ba9c0a74cd7f163461f360ba194ae6350a652fe475acfe038b27cfa",
+  "guards 1": "29bab320edde86fb76ede4d428c80fa89ed4010f1e1d76cfc4a85a01134a2d49",
+  "rent 1": "65ea7454882f1083006e88ea6eb4314709c16d6e66eab5d53a4fc1e0f1a0ca2e",
+  "fees 1": "0cdce5f8524be50eaef0fd29a303e38b63ff5f33d2770c9191ca4cc1730a1efe",
+  "settlement 1": "a0bb88bad691c6043ff7f287354cef7cab6a3f1064b58c24ab0cc73a97b963ea",
+  "namespaces 1": "73b8b4893ab6894de42076cc24dcd1e99b0c007cd329230a9d57a92489b8d207",
+  "statements 1": "dc2ae202b986081102db6d538d0e0964925bf429b4e786cc5c173517d4cd8e9f",
+  "bridges 1": "6b1e7b8f8855d3bb68011376b778ffd810432c3ac0a1272f8ab1fa883210f677",
+  "blobs 1": "453e545979a63766bd8026fd05ebd3c87821c1e6e76002190990aa7b921f0e6b",
+  "shards 1": "d701f80787ac10b34666154c9ae6e788f180c09ee61666f7b009c828de4ca95d",
+  "programs 1": "be99f8fea3d3a5eba3b31ec9cb8e2b9d2fb178f9e6c9e9f2e8886cb28b3c0052",
+  "channels 1": "4766ceef9139c7a47c8c582162783aea5d8557d077b9c49e8f767665cfd68308",
+  "rollups 1": "d6ce35dd4d2206eef9f01bfb33e1f6eabc6fbc2e5e4ccc196efc7717bc872214",
+  "validity 1": "1996f4b1a612e286f28c66cb9cf56fd163e4090796cd45203b69fa6308998248",
+  "hidden 1": "83088de805d5db0ad749a0bb1bb35d4eccaf0f6a2343e0750e1ce7ebba8e0678",
+  "fastFinality 1": "fe6cfe46c02ea17e8783b317813e4056c5abcba6454862a632bc7c73fa196e91",
+};
+
+t.test("RV6: a released revision has the changes that it was released with", async (t) => {
+  const inForce = (revision) => Object.keys(CHANGES).filter((name) => changesOf(revision)[name]);
+  t.strictSame(
+    RELEASED_REVISIONS.map((_, revision) => inForce(revision)),
+    RELEASED_REVISIONS,
+  );
+  t.equal(RELEASED_REVISIONS.length, OPEN_REVISION, "every revision below the open one is pinned");
+  t.ok(LATEST_REVISION <= OPEN_REVISION, "only one revision is open");
+  t.strictSame(inForce(LATEST_REVISION), Object.keys(CHANGES));
+  t.strictSame([openAt(0).length, openAt(LATEST_REVISION).length], [Object.keys(CHANGES).length, 0]);
+});
+
+t.test("RV5: every released declaration is still there, with its hash", async (t) => {
+  const present = withAllVersions(MODULES).map(({ api }) => [`${api.name} ${api.version}`, declarationHashOf(api)]);
+  t.hasStrict(Object.fromEntries(present), RELEASED_DECLARATIONS);
+});

@@ -1,0 +1,32 @@
+/** RV2: the markets have the chain's changes on the hub and on every shard. */
+
+import t from "tap";
+import { plannedModuleOf } from "../../../crypto/table_proof.ts";
+import { changesOf } from "../../../types/revisions.ts";
+import { ShardBooks } from "../../markets/state/shards/shard_books.ts";
+import { openWorld, sell } from "../../shards/test/world.ts";
+import { revision } from "../api.ts";
+import { state } from "../state/index.ts";
+
+t.test("RV2: a shard runs and matches each block under the hub's revision, also after a snapshot", async (t) => {
+  const world = openWorld({ later: [{ state }], hasTwin: true });
+  world.moveNow(1, 1);
+  world.fund(1);
+  const raisedAt = world.ledger.height + 2;
+  const seen = new Set();
+  for (const step of ["run", "match"]) {
+    const original = ShardBooks.prototype[step];
+    t.capture(ShardBooks.prototype, step, function (request) {
+      seen.add(`${step} ${request.height - raisedAt}: ${this.state.changes === changesOf(revision.version)}`);
+      return original.call(this, request);
+    });
+  }
+  t.ok(world.upgrade(plannedModuleOf(revision)));
+  world.must(["ann", sell(1, 1)]);
+  const sorted = [...seen].sort();
+  t.strictSame(sorted.slice(0, 3), ["match -1: false", "match 0: true", "match 1: true"]);
+  t.strictSame(
+    sorted.filter((each) => each.startsWith("run 1")),
+    ["run 1: true"],
+  );
+});

@@ -1,0 +1,117 @@
+/** E16: a successor chain with every module. A node that began with the inherited state and one that loaded a snapshot must stay equal,
+ *  or the chain forks at the first restart. A fact that the ledger keeps in two places shows here. */
+
+import t from "tap";
+import { chainIdOf } from "../../crypto/hashes.ts";
+import { createLedger } from "../../ledger/ledger.ts";
+import { channels } from "../../modules/channels/api.ts";
+import { namespaces } from "../../modules/namespaces/api.ts";
+import { statements } from "../../modules/statements/api.ts";
+import { withChosen } from "../../simulator/modules/choice.ts";
+import { declaredOf, statesOf } from "../../simulator/modules/declared.ts";
+import { createOperationDrawer } from "../../simulator/modules/random_operations.ts";
+import { scenario } from "../../simulator/scenario/build.ts";
+import { createStream } from "../../simulator/trace/streams.ts";
+import { FEE_ASSET, SECOND_ASSET } from "../../simulator/workload/genesis.ts";
+import { encodeMarketOperation } from "../../types/markets/market_operation.ts";
+import { buildTransaction } from "../../types/transactions/transaction.ts";
+import { MODULES } from "../support/modules.ts";
+import { createWorld, modules } from "../support/simulator.ts";
+import { call } from "./modules/module_world.ts";
+
+const BLOCKS = 12;
+const declared = declaredOf(modules).filter(({ state }) => MODULES.some(({ api }) => api === state.api));
+const plan = withChosen(scenario("everything", { seed: 3, builders: [{}] }).build(), {
+  modules,
+  chosen: declared.map(({ state }) => state.api.name),
+});
+const world = createWorld(plan, "fast");
+const funded = world.genesis.balances.filter(({ asset }) => asset === SECOND_ASSET).map(({ account }) => account);
+const senders = funded.slice(0, 4);
+const nonces = new Map();
+const stream = createStream(1, "successor");
+const clock = { height: 0, timeMs: world.genesis.timeMs };
+const drawer = createOperationDrawer({ stream, accounts: senders, now: () => clock });
+
+/** `seen` gets the chain id that each module's handlers were last built with. */
+function open(genesis, { inherited = undefined, seen = new Map() } = {}) {
+  const watched = (state) => (context) => {
+    seen.set(state.api.name, context.chainId);
+    return state.create(context);
+  };
+  const states = statesOf(plan, modules, undefined).map((state) => (state.create ? { ...state, create: watched(state) } : state));
+  const suites = { bls: world.bls, verifyEd25519: world.ed25519.verify };
+  return createLedger({ genesis, chainId: chainIdOf(genesis), modules: states, suites, readInheritance: () => inherited });
+}
+
+function blockOf(ledger, sendings) {
+  const transactions = sendings.map(([sender, operations]) => {
+    nonces.set(sender, (nonces.get(sender) ?? -1) + 1);
+    const payload = { chainId: ledger.chainId, sender, nonce: nonces.get(sender), expiryHeight: 1_000, feeMax: 10n ** 9n, operations };
+    return ledger.parse(buildTransaction({ payload, sign: () => new Uint8Array(64) })).transaction;
+  });
+  Object.assign(clock, { height: ledger.height + 1, timeMs: clock.timeMs + 500 });
+  return { ...clock, rules: 2, transactions, opened: [] };
+}
+
+/** A drawn call of each operation of each module. */
+const drawAll = () =>
+  declared.flatMap(({ state: { api } }) =>
+    Object.keys(api.operations).map(() => {
+      const sender = stream.pick(senders);
+      return [sender, drawer.operation(api, sender)];
+    }),
+  );
+
+const keys = { clientKey: "01".repeat(32), providerKey: "02".repeat(32) };
+const terms = { provider: senders[1], ...keys, asset0: FEE_ASSET, asset1: FEE_ASSET, periodMs: 3_600_000, amount0: 1n, amount1: 0n };
+
+/** A channel's record has the chain id, and the movements of a watched account have heights. */
+const succeeding = (height) => [
+  ...(height === 0 ? call(statements, "watch", { asset: FEE_ASSET }) : []),
+  ...call(channels, "channelOpen", terms),
+  ...call(namespaces, "open", { name: `log-${height}`, writer: senders[0] }),
+];
+
+const old = open(world.genesis);
+const opening = [
+  { type: "subaccountOpen", subaccount: 0 },
+  { type: "cancelAfter", subaccount: 0, height: BLOCKS + 5 },
+].map(encodeMarketOperation);
+old.execute(
+  blockOf(
+    old,
+    senders.map((sender) => [sender, opening]),
+  ),
+);
+while (old.height < BLOCKS) old.execute(blockOf(old, drawAll()));
+const inherited = old.snapshot();
+const origin = { chainId: old.chainId, height: inherited.height, stateRoot: inherited.root };
+const genesis = { ...world.genesis, timeMs: clock.timeMs, balances: [], listings: undefined, plan: undefined, origin };
+
+t.test("E16: every module of a successor chain sees the new chain id", async (t) => {
+  const seen = new Map();
+  const { chainId } = open(genesis, { inherited, seen });
+  t.strictSame(seen, new Map(declared.map(({ state }) => [state.api.name, chainId])));
+});
+
+t.test("E16: a successor with every module equals its restored twins after new operations", async (t) => {
+  const heir = open(genesis, { inherited });
+  const twins = [];
+  const codes = [];
+  while (heir.height < BLOCKS) {
+    if (heir.height % 4 === 0) {
+      twins.push(open(genesis, { inherited }));
+      t.ok(twins.at(-1).restore(heir.snapshot()), `the snapshot of height ${heir.height}`);
+    }
+    const block = blockOf(heir, [[senders[0], succeeding(heir.height)], ...drawAll()]);
+    const { stateRoot, receipts } = heir.execute(block);
+    codes.push(receipts.map(({ code }) => code));
+    t.strictSame(new Set(twins.map((twin) => twin.execute(block).stateRoot)), new Set([stateRoot]), `height ${heir.height}`);
+  }
+  t.strictSame(new Set(codes.map(([first]) => first)), new Set([0]), "the first transaction of each block succeeds");
+  t.ok(
+    codes.some((each) => each.includes(0, 1)),
+    "drawn operations succeed too",
+  );
+});
