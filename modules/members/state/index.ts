@@ -4,10 +4,9 @@
 import type { ModuleHooks, ModuleStore, TransactionHandler } from "../../../ledger/modules/hooks.ts";
 import type { ModuleState } from "../../../ledger/modules/interface.ts";
 import type { LegacyContext, LegacyState } from "../../../ledger/modules/legacy.ts";
-import { idText, META } from "../../../ledger/tables/record_layout.ts";
+import { META } from "../../../ledger/tables/record_layout.ts";
 import { TRANSACTION_KINDS } from "../../../types/application.ts";
 import { assert } from "../../../types/assert.ts";
-import type { ChainId } from "../../../types/ids.ts";
 import type { MembersParameters } from "../../../types/members/members.ts";
 import { MEMBER_BOND_ACCOUNT } from "../../../types/transactions/transaction.ts";
 import { createSwitchMarks } from "../../compat/members_switch.ts";
@@ -48,7 +47,7 @@ function open(context: Context): ModuleStore {
 }
 
 function hooksOf({ state: ledger, genesis, suites }: Context, store: MemberStore, markAt: (height: number) => number): ModuleHooks {
-  const chainId = idText<ChainId>(ledger.meta.words, META.chainId);
+  const { chainId } = ledger.meta;
   if (store.activation === undefined) {
     return {
       transactions: inactiveHandlers(chainId),
