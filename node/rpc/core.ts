@@ -95,7 +95,7 @@ export interface NodeCore {
   /** FF15: 0 means from genesis. Undefined while fast finality is off. */
   readonly fastFromHeight: Height | undefined;
   /** RV1. */
-  readonly revision: number;
+  readonly revision: () => number;
   /** Y4: the cached summary of a recent block; undefined: read it with `blockAt`. */
   recentSummary(height: Height): BlockSummary | undefined;
   heightOf(hash: BlockHash): Height | undefined;

@@ -81,9 +81,7 @@ export function createNodeCore(parts: NodeParts): NodeCore {
     viewsOf: (height) => parts.views.viewsOf(height),
     stateSync: parts.stateSync,
     ...storeReadersOf(parts),
-    get revision() {
-      return application.revision();
-    },
+    revision: application.revision,
     get fastFromHeight() {
       return application.application.query("fastFromHeight");
     },

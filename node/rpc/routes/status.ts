@@ -73,7 +73,7 @@ function statusOf(core: NodeCore, ofModules: Pick<Status, "markets" | "otherMark
     hasStoppedSigning: replica.hasStoppedSigning,
     waitingFor: replica.waitingFor,
     whyNotFinal: whyNotFinalOf(core),
-    revision: core.revision,
+    revision: core.revision(),
     fastFromHeight: core.fastFromHeight,
     finality: core.finality,
     fastFinality: replica.fastFinality,

@@ -104,6 +104,7 @@ export function fakeCore(change: Partial<NodeCore> = {}): NodeCore {
   const stored = storedBlock();
   return {
     chainId: hex("01") as ChainId,
+    revision: () => 1,
     genesis: {
       name: "test",
       application: "ledger",
