@@ -194,7 +194,7 @@ export const VIEW_MUTANTS: readonly Mutant[] = [
     file: LEADER_TIMES,
     find: "return this.#isOverThird(weight);",
     replace: "return weight > 0;",
-    what: "Δ follows the slowest leader, so one validator can raise it to its maximum.",
+    what: "The slowest leader sets Δ, so one validator can raise it to its maximum.",
     needs: "A leader that is always just in time.",
     scenario: "just_in_time_leader",
   },
