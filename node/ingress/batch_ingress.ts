@@ -13,6 +13,7 @@ import type { HashColumn } from "../../types/collections/hash_column.ts";
 import type { PenaltyReason, Sender } from "../../types/sender.ts";
 import { type HashedTransactions, pickFrom } from "../../types/transactions/batch.ts";
 import { createPlainFields, type PlainReader } from "../../types/transactions/plain.ts";
+import { type CheckSource, checkSourceOf } from "./source_windows.ts";
 import type { UrgentChecks } from "./urgent_checks.ts";
 
 export interface BatchIngressOptions {
@@ -24,7 +25,11 @@ export interface BatchIngressOptions {
   readonly plain: Pick<PlainReader, "read" | "signatureOf">;
   readonly isPending: (hashes: HashColumn, position: number) => boolean;
   /** Verifies all signatures together. Returns false if the verification queue is full. */
-  readonly verify: (checks: readonly SignatureCheck[], done: (verdicts: readonly { readonly isValid: boolean }[]) => void) => boolean;
+  readonly verify: (
+    checks: readonly SignatureCheck[],
+    done: (verdicts: readonly { readonly isValid: boolean }[]) => void,
+    source?: CheckSource,
+  ) => boolean;
   /** Handles what is not plain. */
   readonly fromGossip: FromBatch;
   readonly submit: (input: ReplicaInput) => void;
@@ -87,12 +92,12 @@ export function createBatchIngress(options: BatchIngressOptions): FromBatch {
       ...named,
       check(onVerdict) {
         if (checks.length === 0) return onVerdict("valid");
-        const isTaken = options.verify(checks, (verdicts) => {
+        const conclude = (verdicts: readonly { readonly isValid: boolean }[]): void => {
           const isValid = verdicts.every(({ isValid }) => isValid);
           if (!isValid) options.penalize(author, "invalidTransaction");
           onVerdict(isValid ? "valid" : "forged");
-        });
-        if (!isTaken) onVerdict("busy");
+        };
+        if (!options.verify(checks, conclude, checkSourceOf(author))) onVerdict("busy");
       },
       accept(attestedIn) {
         endTracking?.();

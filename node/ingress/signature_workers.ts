@@ -30,6 +30,7 @@ import {
   WORKER_READY,
   type WorkerCheck,
 } from "./signature_ring.ts";
+import { type CheckSource, SourceWindows } from "./source_windows.ts";
 
 export interface SignatureWorkersOptions {
   /** Threads; 0 checks everything on the main thread. */
@@ -52,8 +53,9 @@ export interface SignatureWorkerEvent {
 }
 
 export interface SignatureWorkers {
-  /** Takes all of `checks` and calls `done` once with their verdicts in order, or takes none and returns false (busy). */
-  verify(checks: readonly WorkerCheck[], done: (verdicts: readonly CheckVerdict[]) => void): boolean;
+  /** Takes all of `checks` and calls `done` once with their verdicts in order, or takes none and returns false (busy). W11: with a
+   *  `source`, they may wait behind its earlier ones while others pass. */
+  verify(checks: readonly WorkerCheck[], done: (verdicts: readonly CheckVerdict[]) => void, source?: CheckSource): boolean;
   /** V11: delivers the verdicts that threads have ready, and starts the checks that wait, without a turn of the event loop. */
   poll(): void;
   readonly waitingChecks: number;
@@ -94,6 +96,8 @@ interface Thread {
 const ALONE_MAX = 6;
 /** The cost budget for checks on the main thread in one turn: about 1.5 ms, which one seal may exceed. */
 const IN_LOOP_COST = 32;
+/** W11: the cost of one source's checks that may be ahead of others, for each thread: about 25 ms. */
+const SOURCE_WINDOW_COST = 512;
 const RESTART_MS_MIN = 100;
 const RESTART_MS_MAX = 30_000;
 /** The threads hold no state worth a large heap. */
@@ -104,6 +108,9 @@ export function createSignatureWorkers(options: SignatureWorkersOptions): Signat
   const waiting: Item[] = [];
   /** Checks from threads that died. They run on the main thread, in case the batch itself killed the worker. */
   const orphans: Item[] = [];
+  const windows = new SourceWindows(SOURCE_WINDOW_COST * Math.max(1, options.count));
+  /** What waits in `windows`. */
+  const held = { count: 0, bytes: 0 };
   let waitingBytes = 0;
   let isFlushDue = false;
   let isStopped = false;
@@ -111,10 +118,32 @@ export function createSignatureWorkers(options: SignatureWorkersOptions): Signat
   let restartMs = RESTART_MS_MIN;
   const restarts = new Set<ReturnType<typeof setTimeout>>();
 
-  function verify(checks: readonly WorkerCheck[], done: Job["done"]): boolean {
+  function verify(checks: readonly WorkerCheck[], done: Job["done"], source?: CheckSource): boolean {
     const bytes = checks.reduce((total, check) => total + bytesOf(check), 0);
-    const isFull = waiting.length + orphans.length + checks.length > options.checksMax || waitingBytes + bytes > options.bytesMax;
-    if (isStopped || (isFull && waiting.length > 0)) return false;
+    const count = waiting.length + orphans.length + held.count + checks.length;
+    const isFull = count > options.checksMax || waitingBytes + held.bytes + bytes > options.bytesMax;
+    if (isStopped || (isFull && waiting.length + held.count > 0)) return false;
+    if (source === undefined || checks.length === 0) {
+      enqueue(checks, done);
+      return true;
+    }
+    held.count += checks.length;
+    held.bytes += bytes;
+    windows.run(source, {
+      cost: checks.reduce((total, check) => total + costOf(check), 0),
+      start(end) {
+        held.count -= checks.length;
+        held.bytes -= bytes;
+        enqueue(checks, (verdicts) => {
+          done(verdicts);
+          end();
+        });
+      },
+    });
+    return true;
+  }
+
+  function enqueue(checks: readonly WorkerCheck[], done: Job["done"]): void {
     const job: Job = { verdicts: new Array<CheckVerdict>(checks.length).fill(INVALID), missing: checks.length, done };
     if (checks.length === 0) done([]);
     for (const [index, check] of checks.entries()) {
@@ -126,7 +155,6 @@ export function createSignatureWorkers(options: SignatureWorkersOptions): Signat
       }
     }
     scheduleFlush();
-    return true;
   }
 
   function startThreads(): void {
@@ -278,7 +306,7 @@ export function createSignatureWorkers(options: SignatureWorkersOptions): Signat
     verify,
     poll,
     get waitingChecks() {
-      return waiting.length + orphans.length;
+      return waiting.length + orphans.length + held.count;
     },
     async stop() {
       isStopped = true;

@@ -21,12 +21,13 @@ import type { SealingKeyInUse } from "../machine/sealing_setup.ts";
 import type { AdmissionControl } from "./admission_control.ts";
 import type { ClientRequest } from "./client_batches.ts";
 import type { Submission } from "./client_queue.ts";
-import { isPeersFault, type PeerContext, type PeerVerdict, together } from "./peer_verdict.ts";
+import { isPeersFault, type PeerCheck, type PeerContext, type PeerVerdict, together } from "./peer_verdict.ts";
 import { BAD_SIGNATURE, BUSY, STOPPING, type SubmitResult, UNFORWARDED_CODES } from "./refusals.ts";
 import { createRunningChecks } from "./running_checks.ts";
 import { createSeedFinder, type SeedFinder } from "./seed_finder.ts";
 import { type CheckVerdict, INVALID, type WorkerCheck } from "./signature_ring.ts";
 import type { SignatureWorkers } from "./signature_workers.ts";
+import { type CheckSource, checkSourceOf } from "./source_windows.ts";
 import type { Arrival } from "./transaction_tracker.ts";
 import type { UrgentAdmission, UrgentRequest } from "./urgent_admission.ts";
 
@@ -101,8 +102,6 @@ interface Checked {
   readonly refusal: Refusal | undefined;
 }
 
-type PeerCheck = (transaction: ParsedTransaction) => Refusal | "known" | undefined;
-
 export function createTransactionIngress(options: TransactionIngressOptions): TransactionIngress {
   const { parse, workers, limits, urgent } = options;
   const verified = createRecentHashes<TransactionHash>(options.limits.verifiedMax);
@@ -116,7 +115,7 @@ export function createTransactionIngress(options: TransactionIngressOptions): Tr
 
   /** Calls `done` with each result, in order. A transaction that is already being checked is not checked again. Those that do not fit are
    *  rejected as busy. */
-  function check(candidates: readonly Candidate[], done: (checked: readonly Checked[]) => void): void {
+  function check(candidates: readonly Candidate[], done: (checked: readonly Checked[]) => void, source?: CheckSource): void {
     const checked: Checked[] = candidates.map(({ transaction }) => ({ transaction, refusal: undefined }));
     if (candidates.every(({ signature, seal }) => signature === undefined && seal === undefined)) return done(checked);
     const ours: number[] = [];
@@ -149,11 +148,15 @@ export function createTransactionIngress(options: TransactionIngressOptions): Tr
       settle();
     };
     const own = ours.map((position) => candidates[position] as Candidate);
-    if (!checkNew(own, conclude)) conclude(own.map(({ transaction }) => ({ transaction, refusal: BUSY })));
+    if (!checkNew(own, source, conclude)) conclude(own.map(({ transaction }) => ({ transaction, refusal: BUSY })));
   }
 
   /** Checks signatures, then seals, of candidates not known to be valid. Returns false if the workers' queue is full. */
-  function checkNew(candidates: readonly Candidate[], done: (checked: readonly Checked[]) => void): boolean {
+  function checkNew(
+    candidates: readonly Candidate[],
+    source: CheckSource | undefined,
+    done: (checked: readonly Checked[]) => void,
+  ): boolean {
     const checked: Checked[] = candidates.map(({ transaction }) => ({ transaction, refusal: undefined }));
     const unknown = candidates.map(({ transaction }) => !verified.has(transaction.hash) && !isPendingChecked(transaction.hash));
 
@@ -175,10 +178,11 @@ export function createTransactionIngress(options: TransactionIngressOptions): Tr
         positions.push(position);
         checks.push(check);
       }
-      return workers.verify(checks, (verdicts) => {
+      const onVerdicts = (verdicts: readonly CheckVerdict[]): void => {
         for (const [index, position] of positions.entries()) validate(verdicts[index] ?? INVALID, position);
         then();
-      });
+      };
+      return workers.verify(checks, onVerdicts, source);
     }
 
     function checkSeals(): boolean {
@@ -309,7 +313,7 @@ export function createTransactionIngress(options: TransactionIngressOptions): Tr
     return admission === undefined;
   }
 
-  /** `validate` returns undefined to accept a transaction, "known" to skip it, or a refusal to drop it. Resolves like `fromGossip`. */
+  /** Resolves like `fromGossip`. */
   async function fromPeer(source: TransactionSource, encoded: readonly Uint8Array[], validate: PeerCheck): Promise<boolean> {
     const verdicts: Promise<PeerVerdict>[] = [];
     for (let start = 0; start < encoded.length; start += SLICE) {
@@ -340,16 +344,16 @@ export function createTransactionIngress(options: TransactionIngressOptions): Tr
         for (const { transaction } of candidates) verified.add(transaction.hash);
     }
     return new Promise((resolve) => {
-      check(candidates, (checked) => {
+      const conclude = (checked: readonly Checked[]): void => {
         const transactions = checked.flatMap(({ transaction, refusal }) => (refusal === undefined ? [transaction] : []));
         const isForged = checked.some(({ transaction, refusal }) => isPeersFault(refusal, transaction, options));
         if (isForged) penalizeSource(source);
         if (transactions.length > 0) options.submit({ type: "transactions", source, transactions });
         const isDropped = checked.some(({ refusal }) => refusal === BUSY);
         if (isDropped) droppedBatches += 1;
-        if (isForged || isDropped) resolve("wrong");
-        else resolve(transactions.length > 0 ? "useful" : "useless");
-      });
+        resolve(isForged || isDropped ? "wrong" : transactions.length > 0 ? "useful" : "useless");
+      };
+      check(candidates, conclude, source.type === "peer" ? checkSourceOf(source.sender) : undefined);
     });
   }
 

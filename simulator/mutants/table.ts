@@ -2,6 +2,7 @@
  *  faults, and is never a reason to weaken the bug. */
 
 import type { Mutant } from "./mutant.ts";
+import { ADMISSION_MUTANTS } from "./table_admission.ts";
 import { BOUNDARY_MUTANTS } from "./table_boundaries.ts";
 import { BUILDER_MUTANTS } from "./table_builders.ts";
 import { CATCH_UP_MUTANTS } from "./table_catch_up.ts";
@@ -39,6 +40,7 @@ const OWN_MUTANTS: readonly Mutant[] = [
   ...VERDICT_MUTANTS,
   ...SHARED_CHECK_MUTANTS,
   ...URGENT_MUTANTS,
+  ...ADMISSION_MUTANTS,
   ...CATCH_UP_MUTANTS,
   ...SNAPSHOT_MUTANTS,
   ...BOUNDARY_MUTANTS,

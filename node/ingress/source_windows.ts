@@ -1,0 +1,54 @@
+/** W11: keeps one source's signature checks from delaying all others. The workers check in order of arrival, so each source gets only a
+ *  window of their queue, and the rest of its jobs wait here in their order. It drops nothing: the caller bounds what waits. */
+
+import type { Sender } from "../../types/sender.ts";
+
+/** A validator's peer key, or one name for all other peers, which anybody can multiply. */
+export type CheckSource = string;
+
+/** Undefined for our own checks, which have no window. */
+export function checkSourceOf(sender: Sender): CheckSource | undefined {
+  if (sender.type === "self") return undefined;
+  return sender.type === "validator" ? sender.peer : "relayed";
+}
+
+interface Job {
+  readonly cost: number;
+  /** Hands the job to the workers. It calls `end` once, when it has all verdicts. */
+  readonly start: (end: () => void) => void;
+}
+
+interface Window {
+  cost: number;
+  readonly held: Job[];
+}
+
+export class SourceWindows {
+  readonly #costMax: number;
+  readonly #windows = new Map<CheckSource, Window>();
+
+  /** A source's next job starts while those under way cost less than `costMax`. */
+  constructor(costMax: number) {
+    this.#costMax = costMax;
+  }
+
+  run(source: CheckSource, job: Job): void {
+    const window = this.#windows.get(source) ?? { cost: 0, held: [] };
+    this.#windows.set(source, window);
+    window.held.push(job);
+    this.#advance(source, window);
+  }
+
+  #advance(source: CheckSource, window: Window): void {
+    while (window.cost < this.#costMax) {
+      const job = window.held.shift();
+      if (job === undefined) break;
+      window.cost += job.cost;
+      job.start(() => {
+        window.cost -= job.cost;
+        this.#advance(source, window);
+      });
+    }
+    if (window.cost === 0 && window.held.length === 0) this.#windows.delete(source);
+  }
+}
