@@ -1,4 +1,5 @@
-/** The search for slow schedules: its climb on a made-up landscape, its seeds, its table and its options. */
+/** The search for slow schedules: its climb on a made-up landscape, its seeds, its table and its options. It covers the commands of
+ *  docs/chaos/attacks.md. */
 
 import t from "tap";
 import { parse } from "yaml";
