@@ -55,7 +55,8 @@ export function createScheduled(role?: ByzantineRole): Strategy {
 }
 
 function apply(rule: ScheduleRule, copies: readonly Outgoing[], { status, stream }: ByzantineContext): readonly Outgoing[] {
-  const spanMs = Math.max(0, Math.round((rule.deltas ?? 0) * status.deltaMs + (rule.ms ?? 0)));
+  const { deltas = 0, deadlines = 0, ms = 0 } = rule;
+  const spanMs = Math.max(0, Math.round(deltas * status.deltaMs + deadlines * status.proposalWaitMs + ms));
   const later = ({ message, delayMs }: Outgoing, byMs: number): Outgoing => ({ message, delayMs: delayMs + byMs });
   switch (rule.action) {
     case "delay":

@@ -5,7 +5,8 @@ import { MESSAGE_KINDS, type MessageKind } from "./message_kinds.ts";
 
 export const SCHEDULE_ACTIONS = ["delay", "withhold", "reorder", "flood", "ignore"] as const;
 
-/** A rule applies to the messages that match all of its conditions. Its span is max(0, deltas × Δ + ms), with the validator's current Δ. */
+/** A rule applies to the messages that match all of its conditions. Its span is
+ *  max(0, deltas × Δ + deadlines × D + ms), where D is the time that the current leader has for its proposal. */
 export interface ScheduleRule {
   /** delay: by the span. reorder: by a random part of it. flood: adds `copies` within it. ignore: applies to incoming messages. */
   readonly action: (typeof SCHEDULE_ACTIONS)[number];
@@ -17,6 +18,7 @@ export interface ScheduleRule {
   /** `count` consecutive views of each `every`, beginning where view mod every = from. */
   readonly views?: { readonly every: number; readonly from: number; readonly count: number };
   readonly deltas?: number;
+  readonly deadlines?: number;
   readonly ms?: number;
   readonly copies?: number;
 }
@@ -31,7 +33,7 @@ const viewsSchema = strict({
 
 const ruleSchema = strict({
   action: oneOf(SCHEDULE_ACTIONS).describe(
-    "delay, reorder and flood act within the span, deltas × Δ + ms. ignore drops incoming messages.",
+    "delay, reorder and flood act within the span, which deltas, deadlines and ms add up to. ignore drops incoming messages.",
   ),
   kinds: oneOrMore(oneOf(MESSAGE_KINDS), { what: "kinds of messages", min: 1, max: MESSAGE_KINDS.length })
     .exactOptional()
@@ -42,10 +44,14 @@ const ruleSchema = strict({
   as: oneOf(["leader", "follower"]).exactOptional().describe("Its role in the view of the message. Default: both."),
   views: viewsSchema.exactOptional().describe('"count" consecutive views of each "every", beginning at "from". Default: all.'),
   deltas: real(0, 100).exactOptional().describe("The span in multiples of the validator's current Δ."),
-  ms: integer(-60_000, 60_000).exactOptional().describe("Milliseconds added to the span. Negative: so much before a multiple of Δ."),
+  deadlines: real(0, 100).exactOptional().describe("Adds multiples of the time that the current leader has for its proposal."),
+  ms: integer(-60_000, 60_000).exactOptional().describe("Milliseconds added to the span. May be negative."),
   copies: integer(1, 1_000).exactOptional().describe("The further copies that flood sends. Default: 1."),
-}).refine(({ action, deltas, ms }) => (action !== "delay" && action !== "reorder") || (deltas ?? ms) !== undefined, {
-  error: 'delay and reorder need "deltas" or "ms"',
-});
+}).refine(
+  ({ action, deltas, deadlines, ms }) => (action !== "delay" && action !== "reorder") || (deltas ?? deadlines ?? ms) !== undefined,
+  {
+    error: 'delay and reorder need "deltas", "deadlines" or "ms"',
+  },
+);
 
 export const scheduleSchema = listOf(ruleSchema, { what: "rules", min: 1, max: 64 });

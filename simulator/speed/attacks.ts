@@ -28,6 +28,9 @@ interface Conduct {
   readonly rules: readonly ScheduleRule[];
 }
 
+/** A block takes about one transaction of each account, so a squatter pays for far less than a tenth of the capacity. */
+const SQUATTER_ACCOUNTS = [2, 3, 4];
+const SQUATTER_PER_SECOND = 1_000;
 const RULES_MAX = 6;
 const STRATEGIES_MAX = 3;
 
@@ -87,9 +90,15 @@ export function withHostileBuilder(scenario: Scenario, strategy: BuilderStrategy
   return first === undefined ? scenario : { ...scenario, builders: [{ ...first, strategy }, ...others] };
 }
 
+export function withSquatter(scenario: Scenario, accounts: number): Scenario {
+  if (scenario.application !== "ledger") return scenario;
+  return { ...scenario, workload: { ...scenario.workload, squatter: { accounts, perSecond: SQUATTER_PER_SECOND } } };
+}
+
 /** Changes what builders and clients do. */
 function varyOutsiders(scenario: Scenario, stream: Stream): Scenario {
-  return withHostileBuilder(scenario, stream.pick(HOSTILE_BUILDERS));
+  if (scenario.builders !== undefined && stream.chance(0.7)) return withHostileBuilder(scenario, stream.pick(HOSTILE_BUILDERS));
+  return withSquatter(scenario, stream.pick(SQUATTER_ACCOUNTS));
 }
 
 function varyConduct({ roles, rules }: Conduct, scenario: Scenario, stream: Stream): Conduct {

@@ -26,9 +26,9 @@ export function drawRule(scenario: Scenario, stream: Stream): ScheduleRule {
 
 /** Changes one thing: the span by a little, the action, or one condition. */
 export function varyRule(rule: ScheduleRule, scenario: Scenario, stream: Stream): ScheduleRule {
-  const { action: _, deltas, ms = 0, copies: __, ...conditions } = rule;
-  if (deltas !== undefined && stream.chance(0.5)) {
-    if (stream.chance(0.3)) return { ...rule, ms: ms + stream.between(-20, 20) };
+  const { action: _, deltas, deadlines, ms = 0, copies: __, ...conditions } = rule;
+  if ((deltas ?? deadlines) !== undefined && stream.chance(0.5)) {
+    if (deltas === undefined || stream.chance(0.3)) return { ...rule, ms: ms + stream.between(-20, 20) };
     return { ...rule, deltas: Math.max(0, Math.round(100 * deltas + stream.between(-60, 60)) / 100) };
   }
   if (stream.chance(0.2)) return { ...drawEffect(stream), ...conditions };
@@ -46,9 +46,9 @@ export function withoutCondition(rule: ScheduleRule, condition: (typeof CONDITIO
 function drawEffect(stream: Stream): ScheduleRule {
   const action = stream.pick(ACTIONS);
   if (action === "withhold" || action === "ignore") return { action };
-  // Timeouts are whole multiples of Δ, so a message a little before one is just in time.
+  // Timeouts are the leader's deadline or whole multiples of Δ, so a message a little before one is just in time.
   const span = stream.chance(0.4)
-    ? { deltas: stream.between(1, DELTAS_MAX - 1), ms: -stream.between(10, 50) }
+    ? { ...(stream.chance(0.5) ? { deadlines: 1 } : { deltas: stream.between(1, DELTAS_MAX - 1) }), ms: -stream.between(10, 50) }
     : { deltas: stream.between(2, 10 * stream.pick([2, DELTAS_MAX])) / 10 };
   return action === "flood" ? { action, ...span, copies: stream.pick(COPIES) } : { action, ...span };
 }

@@ -32,7 +32,7 @@ export function scenarioOfSetup({ seed, validators, finality, hasSealing, hasBui
     protocol: NODE_TIMEOUTS,
     ...(isSealing && { sealing: { perSecond: 20, mix: { valid: 1 } } }),
     ...(hasBuilders && { builders: [{}, {}] }),
-    workload: { clients: 4, perSecond: isSealing ? 40 : 60, mix: { transfer: 1 } },
+    workload: { clients: 4, perSecond: isSealing ? 40 : 60, mix: { transfer: 1 }, admissionControl: true },
   });
   assert(parsed.ok, `a setup is a valid scenario: ${parsed.ok ? "" : mistakesText(parsed.mistakes)}`);
   return withSpeedExpected(parsed.scenario);

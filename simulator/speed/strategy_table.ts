@@ -10,7 +10,7 @@ import {
   type StrategyName,
 } from "../scenario/manifest.ts";
 import type { Observer } from "../trace/facts.ts";
-import { HOSTILE_BUILDERS, withHostileBuilder } from "./attacks.ts";
+import { HOSTILE_BUILDERS, withHostileBuilder, withSquatter } from "./attacks.ts";
 import { baselineOf, type SpeedRatios } from "./comparison.ts";
 import { type Setup, scenarioOfSetup } from "./setup.ts";
 
@@ -29,6 +29,8 @@ export interface StrategyCase extends Pick<StrategyRow, "who" | "strategy"> {
   readonly scenario: Scenario;
 }
 
+const SQUATTER_ACCOUNTS = 8;
+
 const isAmong = (names: readonly StrategyName[], name: StrategyName): boolean => names.includes(name);
 
 /** Each strategy on the simplest chain that it can attack, with both finalities. Cases with the same baseline are adjacent. */
@@ -38,7 +40,8 @@ export function strategyCases(given: Pick<Setup, "seed" | "validators" | "revisi
       scenarioOfSetup({ ...given, finality, hasSealing: false, hasBuilders: false, ...more });
     const names = STRATEGIES.filter((name) => name !== "scheduled" && (finality === "fast" || !isAmong(FAST_STRATEGIES, name)));
     const ofValidator = (strategy: StrategyName): StrategyCase => {
-      const calm = chain({ hasSealing: isAmong(SEALED_STRATEGIES, strategy), hasBuilders: isAmong(PROPOSER_STRATEGIES, strategy) });
+      const plain = chain({ hasSealing: isAmong(SEALED_STRATEGIES, strategy), hasBuilders: isAmong(PROPOSER_STRATEGIES, strategy) });
+      const calm = strategy === "uncheckedBatches" ? withSquatter(plain, SQUATTER_ACCOUNTS) : plain;
       const isOfChecks = strategy === "lyingChecker" || strategy === "silentChecker";
       const protocol = isOfChecks ? { ...calm.protocol, sharedChecks: given.validators } : calm.protocol;
       return {
@@ -49,6 +52,7 @@ export function strategyCases(given: Pick<Setup, "seed" | "validators" | "revisi
     };
     return [
       ...names.map(ofValidator),
+      { who: "client", strategy: "squatter", scenario: withSquatter(chain({}), SQUATTER_ACCOUNTS) },
       ...HOSTILE_BUILDERS.map(
         (strategy): StrategyCase => ({ who: "builder", strategy, scenario: withHostileBuilder(chain({ hasBuilders: true }), strategy) }),
       ),

@@ -96,7 +96,7 @@ t.test("expectSpeed and schedule: written scenarios read back, and mistakes are 
     [{ expectSpeed: {} }, "expectSpeed", /faultsMs of 12000 or more/],
     [{ expect: "stall" }, "expectSpeed", /needs expect: pass/],
     [{ byzantine: [{ validator: 3, strategy: "scheduled" }] }, "byzantine[0].schedule", /need each other/],
-    [{ byzantine: [scheduled(3, { action: "delay" })] }, "byzantine[0].schedule[0]", /need "deltas" or "ms"/],
+    [{ byzantine: [scheduled(3, { action: "delay" })] }, "byzantine[0].schedule[0]", /need "deltas", "deadlines" or "ms"/],
   ])
     t.match(parseScenario({ ...FILE, ...more }).mistakes, [{ path, message }]);
 });

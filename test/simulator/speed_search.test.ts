@@ -37,7 +37,7 @@ t.test("UA4, UA6: drawn and varied attacks stay below a third, and their files r
 
 t.test("UA7: the search climbs beyond what it can draw, simplifies the result, and repeats by its seed", async (t) => {
   // No rule is drawn with more than 4Δ.
-  const longest = (scenario) => Math.max(0, ...rulesOf(scenario).map(({ action, deltas }) => (action === "delay" ? deltas : 0)));
+  const longest = (scenario) => Math.max(0, ...rulesOf(scenario).map(({ action, deltas = 0 }) => (action === "delay" ? deltas : 0)));
   const run = (scenario) => ({ speed: { severity: longest(scenario) } });
   const { worst, runs } = search(run);
   t.ok(worst.severity > 4, `severity ${worst.severity}`);
