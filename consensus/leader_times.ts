@@ -41,11 +41,12 @@ export interface TurnEnd {
 interface Leader {
   readonly weight: number;
   estimate: DelayEstimate;
-  /** The used part of this period's budget; 1 is all of it. */
-  spent: number;
+  /** What its views have cost in this period: as a time, and as parts of the budget that applied to each. */
+  spentMs: number;
+  spentPart: number;
   /** It used up the budget of the period before. */
   wasSlow: boolean;
-  /** Its latest turn, if that was lost and no proposal has come for it. */
+  /** The latest turn that we waited for, if that was lost and no proposal has come for it. */
   missed: { readonly turn: Turn; readonly sinceMs: number } | undefined;
 }
 
@@ -58,10 +59,18 @@ export class LeaderTimes {
   readonly #losers = new Set<Leader>();
   #doublings = 0;
   #period = 0;
+  #budgetMs = Number.POSITIVE_INFINITY;
 
   constructor(weights: readonly number[], bounds: DelayBounds) {
     this.#bounds = bounds;
-    this.#leaders = weights.map((weight) => ({ weight, estimate: NO_ESTIMATE, spent: 0, wasSlow: false, missed: undefined }));
+    this.#leaders = weights.map((weight) => ({
+      weight,
+      estimate: NO_ESTIMATE,
+      spentMs: 0,
+      spentPart: 0,
+      wasSlow: false,
+      missed: undefined,
+    }));
     this.#totalWeight = sum(weights);
     // Turns ignore weight, so light validators can hold more than a third of them. Together they get the budget of a third.
     this.#budgetRounds = BUDGET_ROUNDS * Math.min(1, weights.length / (3 * faultyCountMax(weights)));
@@ -74,7 +83,10 @@ export class LeaderTimes {
     const deltaMs = backedOffDeltaMs(measuredMs, this.#doublings, bounds);
     const usualMs = this.#reachedByThird((estimate) => estimate.meanMs ?? deltaMsOf(estimate, bounds));
     const budgetMs = this.#budgetRounds * Math.max(usualMs, ALLOWANCE_DELTAS * deltaMs);
-    const { estimate, spent, missed } = this.#leaders[leader] as Leader;
+    this.#budgetMs = budgetMs;
+    const record = this.#leaders[leader] as Leader;
+    const { estimate, missed } = record;
+    const spent = this.#spentBy(record);
     const ownMs = missed !== undefined || estimate.meanMs === undefined ? 0 : deltaMsOf(estimate, bounds);
     const leftMs = Math.floor(usualMs + (1 - spent) * budgetMs);
     const waitMs = (deltas: number): number => Math.max(deltas * deltaMs, Math.min(deltas * ownMs, leftMs));
@@ -96,9 +108,11 @@ export class LeaderTimes {
     const tookMs = nowMs - sinceMs;
     const isLost = by === "TC" || by === "KC";
     // A view that outlasts its deadline by more than Δ has waited for a quorum, not for its leader.
-    const cost = Math.max(0, Math.min(tookMs, turn.quorumWaitMs + turn.deltaMs) - turn.usualMs) / turn.budgetMs;
-    leader.spent += by === "KC" ? Math.max(cost, KEPT_VIEW_COST) : cost;
-    leader.missed = isLost && !hasProposal ? { turn, sinceMs } : undefined;
+    const extraMs = Math.max(0, Math.min(tookMs, turn.quorumWaitMs + turn.deltaMs) - turn.usualMs);
+    const costMs = by === "KC" ? Math.max(extraMs, KEPT_VIEW_COST * turn.budgetMs) : extraMs;
+    leader.spentMs += costMs;
+    leader.spentPart += costMs / turn.budgetMs;
+    if (!turn.isSkipped) leader.missed = isLost && !hasProposal ? { turn, sinceMs } : undefined;
     if (hasProposal) this.#measure(turn, { tookMs, isLost });
     if (isLost) this.#losers.add(leader);
     else this.#losers.clear();
@@ -116,10 +130,10 @@ export class LeaderTimes {
   }
 
   get status(): readonly LeaderStatus[] {
-    return this.#leaders.map(({ estimate, spent, wasSlow }, index) => ({
+    return this.#leaders.map((leader, index) => ({
       validator: ValidatorIndex.of(index),
-      delayMs: estimate.meanMs,
-      isSlow: spent >= 1 || wasSlow,
+      delayMs: leader.estimate.meanMs,
+      isSlow: this.#spentBy(leader) >= 1 || leader.wasSlow,
     }));
   }
 
@@ -134,13 +148,19 @@ export class LeaderTimes {
     leader.estimate = measureDelay(leader.estimate, Math.min(tookMs, sampleMsMax), this.#bounds);
   }
 
+  /** The used part of a budget, by the measure that favours the leader. So it does not pay for a network that has changed its speed. */
+  #spentBy({ spentMs, spentPart }: Leader): number {
+    return Math.min(spentPart, spentMs / this.#budgetMs);
+  }
+
   #renewBudgets(view: View): void {
     const period = Math.floor(view / (BUDGET_ROUNDS * this.#leaders.length));
     if (period === this.#period) return;
     this.#period = period;
     for (const leader of this.#leaders) {
-      leader.wasSlow = leader.spent >= 1;
-      leader.spent = 0;
+      leader.wasSlow = this.#spentBy(leader) >= 1;
+      leader.spentMs = 0;
+      leader.spentPart = 0;
     }
   }
 

@@ -56,6 +56,13 @@ groups:
         labels: { severity: ticket }
         annotations:
           summary: "{{ $labels.instance }} has seen {{ $value }} views in a row without a block."
+      - alert: SlowLeader
+        expr: avg by (job, validator) (avg_over_time(sealstone_leader_slow[5m])) > 0.5
+        for: 5m
+        labels: { severity: ticket }
+        annotations:
+          summary: "Validator {{ $labels.validator }} is much slower than the other leaders, and loses turns."
+          action: Tell its operator. See "Slow leaders" in docs/operate/monitoring.md.
       - alert: DiskFillsUp
         expr: >-
           sealstone_disk_free_bytes / sealstone_disk_size_bytes < 0.05 or

@@ -9,10 +9,18 @@ import { HELP_GROUPS } from "../../node/command/help_groups.ts";
 import { type JsonChoice, printResult } from "../../node/command/result.ts";
 import { statusRoute } from "../../types/rpc/status.ts";
 import { viewsRoute } from "../../types/rpc/views.ts";
-import { select } from "../../types/schema/index.ts";
+import { type Infer, select } from "../../types/schema/index.ts";
 
-const statusSchema = select(statusRoute.response, ["height", "whyNotFinal"]);
+const statusSchema = select(statusRoute.response, ["height", "whyNotFinal", "leaders?"]);
 const viewsSchema = select(viewsRoute.response, ["height", "tookMs", "why"]);
+
+interface Verdict {
+  readonly isFinal: boolean;
+  readonly height: number;
+  readonly why: string | null;
+  /** Nodes of release 0.3.0 and before do not report them. */
+  readonly leaders: Infer<typeof statusSchema>["leaders"];
+}
 
 /** An idle chain makes a block each second, and a failed leader costs a few views. */
 const PATIENCE_MS = 4_000;
@@ -33,13 +41,23 @@ export function addWhy(program: Command, ending: Ending): void {
         return printResult(views, { json, text: describeHeight(views) });
       }
       const verdict = await observe(options);
-      const { isFinal, height, why } = verdict;
-      const text = isFinal
+      const { isFinal, height, why, leaders = [] } = verdict;
+      const state = isFinal
         ? `Blocks are becoming final. The chain is at height ${height}.`
         : `The chain is stuck at height ${height}: ${why}`;
-      printResult(verdict, { json, text });
+      printResult(verdict, { json, text: [state, ...describeLeaders(leaders)].join("\n") });
       if (!isFinal) ending.exitCode = EXIT_CODES.liveness;
     });
+}
+
+/** Each measured delay, and the leaders that lose turns (LT3). */
+function describeLeaders(leaders: NonNullable<Verdict["leaders"]>): readonly string[] {
+  const delays = leaders.flatMap(({ validator, delayMs }) => (delayMs === undefined ? [] : [`v${validator} ${Math.round(delayMs)} ms`]));
+  const slow = leaders.filter(({ isSlow }) => isSlow);
+  return [
+    ...(delays.length === 0 ? [] : [`Leader delays: ${delays.join(", ")}.`]),
+    ...slow.map(({ validator }) => `v${validator} is a slow leader and loses turns. Its operator should check its links, disk and load.`),
+  ];
 }
 
 /** Undefined if the response has another shape. */
@@ -51,14 +69,14 @@ function describeHeight(json: unknown): string | undefined {
 }
 
 /** A busy node is always waiting for something, so only the absence of new blocks counts as a stall. */
-async function observe(options: NodeChoice): Promise<{ readonly isFinal: boolean; readonly height: number; readonly why: string | null }> {
+async function observe(options: NodeChoice): Promise<Verdict> {
   const look = () => fetchAs(options, "status", statusSchema);
   const first = await look();
   const untilMs = performance.now() + PATIENCE_MS;
   for (let last = first; ; last = await look()) {
-    const { height, whyNotFinal: why } = last;
-    if (why === null || height > first.height) return { isFinal: true, height, why: null };
-    if (performance.now() > untilMs) return { isFinal: false, height, why };
+    const { height, whyNotFinal: why, leaders } = last;
+    if (why === null || height > first.height) return { isFinal: true, height, why: null, leaders };
+    if (performance.now() > untilMs) return { isFinal: false, height, why, leaders };
     await pause(LOOK_INTERVAL_MS);
   }
 }

@@ -214,7 +214,7 @@ export const VIEW_MUTANTS: readonly Mutant[] = [
     rule: "LT3",
     class: "views",
     file: LEADER_TIMES,
-    find: "Math.max(cost, KEPT_VIEW_COST)",
+    find: "Math.max(extraMs, KEPT_VIEW_COST * turn.budgetMs)",
     replace: "0",
     what: "A view that ends in a KC is not charged to its leader.",
     needs: "A leader that ends each of its fast views in a KC.",

@@ -14,8 +14,13 @@ import { fromHex, toHex } from "../../types/bytes.ts";
 import { boundaries } from "../conformance/epoch_samples.ts";
 
 const HASH = "ab".repeat(32);
+const LEADERS = [
+  { validator: 0, delayMs: 6.4, isSlow: false },
+  { validator: 1, isSlow: false },
+  { validator: 2, delayMs: 140, isSlow: true },
+];
 const ANSWERS: Readonly<Record<string, object>> = {
-  status: { finalHeight: 7, finalHash: HASH },
+  status: { finalHeight: 7, finalHash: HASH, height: 7, whyNotFinal: null, leaders: LEADERS },
   "blocks/7": { timeMs: 1_234 },
   members: { epoch: 3, validatorSetHash: HASH, seats: [] },
 };
@@ -105,6 +110,10 @@ t.test("CL12: an address that is refused, or stands in the wrong place, is shown
     t.match(text, said);
     t.notMatch(text, /secret/, words.join(" "));
   }
+});
+
+t.test("LT3: why: reports the leaders' delays, and names the slow one", async (t) => {
+  t.same(JSON.parse(await run("why", "--json", "--node", `${host}/good`)), { isFinal: true, height: 7, why: null, leaders: LEADERS });
 });
 
 t.test("CL9: checkpoint: for a node as before, and with --client the set with the time of the newest block", async (t) => {

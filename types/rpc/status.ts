@@ -38,6 +38,12 @@ const peer = t.object({
   status: t.optional(t.object({ epoch: count, view: count, finalHeight: height, finalHash: blockHash, oldestHeight: height })),
 });
 
+const leaderTime = t.object({
+  validator,
+  delayMs: t.optional(t.number).describe("smoothed time from when its proposal is due to the QC; absent: not measured yet"),
+  isSlow: t.bool.describe("whether it has lately used up its time budget, and loses turns"),
+});
+
 const unreachable = t.object({
   validator: t.nullable(validator).describe("null: it joins with the next validator set"),
   key: t.optional(t.hash).describe("its Ed25519 public key, on a chain with members"),
@@ -119,6 +125,7 @@ export const statusRoute = defineRoute({
       waitingFor: t.string.describe("what finality waits for, for programs"),
       whyNotFinal: t.nullable(t.string).describe("the same for people; null: nothing waits"),
       revision: t.optional(t.u32).describe("the revision of the rules at `executedHeight`; absent up to release 0.3.0"),
+      leaders: t.optional(t.list(leaderTime, LIST_MAX)).describe("what this node has measured of each validator as leader"),
       fastFromHeight: t.optional(height).describe("fast finality is on from this height, 0 for genesis; absent: it is off"),
       finality: durations,
       fastFinality: t.optional(fastFinality).describe("only once fast finality is on; counted since the node started"),

@@ -14,6 +14,7 @@ const status = select(statusRoute.response, [
   "whyNotFinal?",
   "hasStoppedSigning?",
   "hasDiverged?",
+  "leaders?",
   "pool",
   "fastFromHeight?",
   "finality",

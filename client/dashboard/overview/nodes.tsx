@@ -2,6 +2,7 @@
 
 import { attention } from "../attention.ts";
 import { type Feed, type FeedState, STATUS_PACE } from "../feed/feed.ts";
+import type { NodeStatus } from "../feed/node_status.ts";
 import { useStore } from "../store.ts";
 import { bytesText, countOf, msText, numberText, spanText } from "../words.ts";
 
@@ -11,6 +12,7 @@ interface Seen {
   readonly isUp: boolean;
   readonly finalHeight: number | undefined;
   readonly roundTripMs: number | undefined;
+  readonly leader: NonNullable<NodeStatus["leaders"]>[number] | undefined;
   readonly own:
     | { readonly cpuShare: number | undefined; readonly memoryBytes: number; readonly uptimeMs: number; readonly runtime: string }
     | undefined;
@@ -28,6 +30,7 @@ export function seenNodes({ nodes, testnet, weights, viewpoint }: FeedState): re
     const reported = testnet?.states[index];
     return {
       ...{ name, isUp: status !== undefined, finalHeight: status?.finalHeight, roundTripMs: peerOf(validator)?.roundTripMs },
+      leader: status !== undefined && status.validator === undefined ? undefined : witness?.leaders?.[validator],
       state:
         reported !== undefined && reported !== "up"
           ? reported
@@ -43,7 +46,12 @@ export function seenNodes({ nodes, testnet, weights, viewpoint }: FeedState): re
   const others = weights.flatMap((_, validator): readonly Seen[] => {
     if (validator === witness?.validator) return [];
     const peer = peerOf(validator);
-    const seen = { finalHeight: peer?.status?.finalHeight, roundTripMs: peer?.roundTripMs, own: undefined };
+    const seen = {
+      finalHeight: peer?.status?.finalHeight,
+      roundTripMs: peer?.roundTripMs,
+      leader: witness?.leaders?.[validator],
+      own: undefined,
+    };
     return [{ name: `v${validator}`, isUp: peer !== undefined, state: peer === undefined ? "not connected" : "connected", ...seen }];
   });
   return [...asked, ...others];
@@ -68,6 +76,7 @@ export function Nodes({ feed }: { readonly feed: Feed }) {
               <th scope="col">CPU</th>
               <th scope="col">Memory</th>
               <th scope="col">Uptime</th>
+              <th scope="col">Leader delay</th>
               <th scope="col">Runtime</th>
             </tr>
           </thead>
@@ -83,7 +92,7 @@ export function Nodes({ feed }: { readonly feed: Feed }) {
 }
 
 function Row({ row, level }: { readonly row: Seen; readonly level: number }) {
-  const { name, state, isUp, finalHeight, roundTripMs, own } = row;
+  const { name, state, isUp, finalHeight, roundTripMs, leader, own } = row;
   const behind = finalHeight === undefined ? 0 : level - finalHeight;
   return (
     <tr class={isUp ? "" : "down"}>
@@ -99,6 +108,10 @@ function Row({ row, level }: { readonly row: Seen; readonly level: number }) {
       <td>{own?.cpuShare === undefined ? "–" : `${Math.round(100 * own.cpuShare)} %`}</td>
       <td>{own === undefined ? "–" : bytesText(own.memoryBytes)}</td>
       <td>{own === undefined ? "–" : spanText(own.uptimeMs)}</td>
+      <td>
+        {msText(leader?.delayMs)}
+        {leader?.isSlow === true && <small class="warn"> slow, loses turns</small>}
+      </td>
       <td class="runtime">{own?.runtime ?? "–"}</td>
     </tr>
   );

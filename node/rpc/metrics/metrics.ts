@@ -136,6 +136,8 @@ function byValidatorOf(core: NodeCore): readonly (readonly [name: string, help: 
     core.peers.flatMap((peer) => (peer.isLinked ? sample(peer.validator, read(peer)) : []));
   const voting = (read: (voter: Voter) => number | undefined) => () =>
     votersLately(core).flatMap((voter) => sample(voter.validator, read(voter)));
+  const leading = (read: (leader: NodeCore["replica"]["leaders"][number]) => number | undefined) => () =>
+    core.replica.leaders.flatMap((leader) => sample(leader.validator, read(leader)));
   return [
     ["round_trip_seconds", "Round-trip time to each linked validator.", linked(({ roundTripMs }) => secondsOf(roundTripMs))],
     ["peer_final_height", "The final height that each linked validator last reported.", linked(({ status }) => status?.finalHeight)],
@@ -145,6 +147,16 @@ function byValidatorOf(core: NodeCore): readonly (readonly [name: string, help: 
       voting(({ medianMs }) => secondsOf(medianMs)),
     ],
     ["votes_missing_ratio", "Share of the last 100 views without each validator's vote.", voting(({ missing }) => missing)],
+    [
+      "leader_delay_seconds",
+      "Smoothed time from when each validator's proposal is due to its QC.",
+      leading(({ delayMs }) => secondsOf(delayMs)),
+    ],
+    [
+      "leader_slow",
+      "1 while a validator loses turns because it is much slower than other leaders.",
+      leading(({ isSlow }) => Number(isSlow)),
+    ],
   ];
 }
 

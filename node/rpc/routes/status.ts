@@ -74,6 +74,7 @@ function statusOf(core: NodeCore, ofModules: Pick<Status, "markets" | "otherMark
     waitingFor: replica.waitingFor,
     whyNotFinal: whyNotFinalOf(core),
     revision: core.revision(),
+    leaders: replica.leaders,
     fastFromHeight: core.fastFromHeight,
     finality: core.finality,
     fastFinality: replica.fastFinality,

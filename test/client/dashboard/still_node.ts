@@ -67,13 +67,17 @@ export function nodeAfter(looks: number) {
   const peers = [{ validator: 1, roundTripMs: 37, status: { finalHeight: 701 } }, { builder: HASH }, { builder: HASH }].map(
     (peer) => ({ ...peer, isLinked: true, queuedBytes: 0 }) as unknown as PeerInfo,
   );
+  const leaders = [
+    { validator: 0, isSlow: false },
+    { validator: 1, delayMs: 143, isSlow: true },
+  ];
   const [validator] = genesis.validators;
   const heights = { finalHeight: HEIGHT, executedHeight: HEIGHT, provenHeight: HEIGHT, view: View.of(LAST_VIEW + 1) };
   const last = { height: HEIGHT, builder: HASH as string as AccountId, paid: 77n };
   const app = appOf({
     genesis: { ...genesis, name: NAME, validators: Array.from({ length: 4 }, () => ({ ...validator, weight: 1 }) as never) },
     identity: { ...identity, startedAtMs: MADE_MS - 6 * 3_600_000 },
-    replica: { ...replica, ...heights, poolTransactions: 43, poolBytes: 917, sealing },
+    replica: { ...replica, ...heights, poolTransactions: 43, poolBytes: 917, sealing, leaders },
     builtBlocks: {
       byBuilders: 300,
       bySelf: 100,

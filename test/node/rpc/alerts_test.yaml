@@ -130,6 +130,19 @@ tests:
           - { labels: '{alertname="StateDiverged",instance="ill"}', value: 1 }
           - { labels: '{alertname="PeerUnreachable",instance="ill"}', value: 1 }
           - { labels: '{alertname="LeadersFail",instance="ill"}', value: 1 }
+  - name: a leader that most nodes find slow, and one that only a single node does
+    interval: 15s
+    input_series:
+      - { series: 'sealstone_final_height{job="sealstone",instance="a"}', values: 1000+15x80 }
+      - { series: 'sealstone_leader_slow{job="sealstone",instance="a",validator="2"}', values: 1x80 }
+      - { series: 'sealstone_leader_slow{job="sealstone",instance="b",validator="2"}', values: 0x80 }
+      - { series: 'sealstone_leader_slow{job="sealstone",instance="a",validator="3"}', values: 1x80 }
+      - { series: 'sealstone_leader_slow{job="sealstone",instance="b",validator="3"}', values: 1x80 }
+    promql_expr_test:
+      - expr: count by (alertname, validator) (ALERTS{alertstate="firing"})
+        eval_time: 10m
+        exp_samples:
+          - { labels: '{alertname="SlowLeader",validator="3"}', value: 1 }
   - name: storage and ledger
     interval: 1m
     input_series:

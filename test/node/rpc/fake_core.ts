@@ -154,7 +154,7 @@ export function fakeCore(change: Partial<NodeCore> = {}): NodeCore {
       sealing: undefined,
       deltaMs: 50,
       proposalWaitMs: 400,
-      leaders: [],
+      leaders: [{ validator: ValidatorIndex.of(0), delayMs: 5, isSlow: false }],
       consecutiveTimeouts: 0,
       heardFrom: [],
       ...NOTHING_AWAITED,

@@ -48,6 +48,20 @@ t.test("GET /metrics: storage and ledger; nothing of a disk that cannot be read,
   t.notMatch(await scrape(), /^sealstone_(disk_|store_bytes|ledger_)/m);
 });
 
+t.test("LT3: GET /metrics and /v1/status: show each leader's delay, and which is slow", async (t) => {
+  const leaders = [
+    { validator: 0, isSlow: false },
+    { validator: 1, delayMs: 140, isSlow: true },
+  ];
+  const app = appOf({ replica: { ...fakeCore().replica, leaders } });
+  t.same((await (await app.request("/metrics")).text()).match(/^sealstone_leader_.*/gm), [
+    'sealstone_leader_delay_seconds{validator="1"} 0.14',
+    'sealstone_leader_slow{validator="0"} 0',
+    'sealstone_leader_slow{validator="1"} 1',
+  ]);
+  t.same((await (await app.request("/v1/status")).json()).leaders, leaders);
+});
+
 t.test("the manual names every metric", async (t) => {
   const manual = readFileSync(join(PROJECT_ROOT, "docs", "reference", "metrics.md"), "utf8");
   const names = (await scrape({ usage: USAGE })).match(/(?<=^# TYPE )sealstone_\w+/gm) ?? [];
@@ -97,7 +111,7 @@ t.test("alerts and board: each rule is tested, cited headings exist, and rates f
 t.test("promtool: finds nothing wrong", { skip: hasPromtool ? false : "promtool is not installed" }, async (t) => {
   const text = (await scrape({ usage: USAGE })).replace(/^(# (HELP|TYPE) )?(nodejs|process)_.*\n/gm, "");
   t.equal(execFileSync("promtool", ["check", "metrics"], { input: text, encoding: "utf8" }), "");
-  t.match(execFileSync("promtool", ["check", "rules", join(OPERATE, "alerts.yaml")], { encoding: "utf8" }), /SUCCESS: 18 rules found/);
+  t.match(execFileSync("promtool", ["check", "rules", join(OPERATE, "alerts.yaml")], { encoding: "utf8" }), /SUCCESS: 19 rules found/);
   const tested = spawnSync("promtool", ["test", "rules", join(import.meta.dirname, "alerts_test.yaml")], { encoding: "utf8" });
   t.equal(tested.status, 0, `the alerts fire when they should ${tested.stderr}`);
 });
