@@ -21,6 +21,7 @@ import { CASH, COIN, GRAINS, MARKET, MarketWorld, PARAMETERS } from "./market_wo
 import { place, TradedNode } from "./traded_node.ts";
 
 judges.push(findError);
+t.teardown(() => judges.pop());
 
 /** Bob waits with two orders, Alice takes both and a part of nothing; Carol quotes. */
 async function tradedNode(test: Test): Promise<TradedNode> {

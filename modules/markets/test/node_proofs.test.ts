@@ -15,6 +15,7 @@ import { cancel, DAVE, MarketWorld } from "./market_world.ts";
 import { genesis, place, TradedNode } from "./traded_node.ts";
 
 judges.push(findError);
+t.teardown(() => judges.pop());
 
 function rpcOf(core: NodeChange) {
   const app = appOf(core);

@@ -13,6 +13,7 @@ import { MARKET } from "./market_world.ts";
 import { place, TradedNode } from "./traded_node.ts";
 
 judges.push(findError);
+t.teardown(() => judges.pop());
 
 const [MINUTE_MS, HOUR_MS, DAY_MS] = [60_000, 3_600_000, 86_400_000];
 const ask = async (node: TradedNode, path: string) => (await call(appOf({ services: node.services() }), `/v1${path}`)).body;

@@ -72,6 +72,7 @@ const post = (body: unknown): RequestInit => ({
 const BUNDLE = { transactions: ["00ff", "01"], fromHeight: 3, toHeight: 5, tip: "12" };
 
 judges.push(findError);
+t.teardown(() => judges.pop());
 
 t.test("POST /v1/bundles: taken with its id; hex and heights reach the builder as they were sent", async (t) => {
   const requests: BundleRequest[] = [];

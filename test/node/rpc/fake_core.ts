@@ -165,7 +165,7 @@ export function fakeCore(change: Partial<NodeCore> = {}): NodeCore {
     finality: createHistogram().snapshot(),
     sealedFinality: createHistogram().snapshot(),
     opening: createHistogram().snapshot(),
-    identity: { applicationName: "ledger", runtime: "node 1", validator: 0, epoch: 0, version: "1.2.3", startedAtMs: 0 },
+    identity: { applicationName: "ledger", runtime: "node 1", validator: 0, epoch: 0, version: "1.2.3", startedAtMs: performance.now() },
     ...change,
   };
 }

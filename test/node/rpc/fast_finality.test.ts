@@ -8,6 +8,7 @@ import { findError } from "./described.ts";
 import { appOf, call, certificate, fakeCore, judges } from "./fake_core.ts";
 
 judges.push(findError);
+t.teardown(() => judges.pop());
 
 const fast = (height: number) => ({ ...certificate, ballot: { ...certificate.ballot, kind: "fastVote", height } });
 const commit = (height: number) => ({ ...certificate, ballot: { ...certificate.ballot, height } });

@@ -11,11 +11,12 @@ const HOUR_MS = 3_600_000;
 
 /** Validator 0 of four, connected with validator 1 only. */
 function coreOf(given: { waitingFor: ReplicaStatus["waitingFor"]; heartbeatMs: number; executedAtMs: number | undefined }): NodeCore {
-  const { replica, genesis, views } = fakeCore();
+  const { replica, genesis, views, identity } = fakeCore();
   return fakeCore({
     replica: { ...replica, waitingFor: given.waitingFor },
     genesis: { ...genesis, parameters: { ...genesis.parameters, heartbeatMs: given.heartbeatMs } },
     views: { ...views, executedAtMs: given.executedAtMs },
+    identity: { ...identity, startedAtMs: 0 },
     peers: [{ validator: 1 } as unknown as NodeCore["peers"][number]],
   });
 }

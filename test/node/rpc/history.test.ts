@@ -26,6 +26,7 @@ function block(operations: readonly Operation[] = PAYMENTS): StoredBlock {
 }
 
 judges.push(findError);
+t.teardown(() => judges.pop());
 
 t.test("GET /v1/accounts/:id/history: what names the account of each transaction, and where the next page begins", async (t) => {
   const asked: unknown[] = [];

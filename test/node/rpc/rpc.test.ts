@@ -32,6 +32,7 @@ import {
 } from "./fake_core.ts";
 
 judges.push(findError);
+t.teardown(() => judges.pop());
 
 t.test("POST /v1/transactions: bytes that are taken, 202 with the hash", async (t) => {
   const seen: Uint8Array[] = [];

@@ -36,6 +36,7 @@ const liveKey: SealingAnswer = {
 };
 
 judges.push(findError);
+t.teardown(() => judges.pop());
 
 t.test("GET /v1/sealing: the key with header and certificate, as the client reads them", async (t) => {
   const { status, body } = await call(appOf({ sealing: () => liveKey }), "/v1/sealing");

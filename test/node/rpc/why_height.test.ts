@@ -12,6 +12,7 @@ import { findError } from "./described.ts";
 import { appOf, call, HASH, isFailure, judges } from "./fake_core.ts";
 
 judges.push(findError);
+t.teardown(() => judges.pop());
 
 const EQUAL = [1, 1, 1, 1].map((weight) => ({ weight }));
 const at = (ms: number): Moment => ({ nowMs: ms, wallMs: 1_000_000 + ms }) as Moment;
