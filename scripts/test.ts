@@ -1,62 +1,30 @@
-/** The gate: format, lint, tidy, types, tests on Node and on Deno. `npm test` runs its quick part, `npm run test:long` the long one.
- *  Nothing is tried twice. The last line is `N passed, N failed` (and `, N skipped`): test cases on each runtime, and checks. */
+/** The gate: format, lint, tidy, types, tests on Node and on Deno. scripts/gate/README.md says what each command runs. Nothing is tried
+ *  twice. The last line is `N passed, N failed` (and `, N skipped`): test cases on each runtime, and checks. */
 
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
 import { EXIT_CODES } from "../node/command/failure.ts";
-import { choiceOf, helpOf, integerOf, readOptionsAndWords } from "../node/command/options.ts";
 import { END_SIGNALS, INTERRUPTED_EXIT_CODE, runCommand } from "../node/command/run.ts";
-import { findRuntime, OWN_RUNTIME, type Runtime, type RuntimeName } from "../node/command/runtimes.ts";
-import { type CheckGroup, type CheckResult, listChecks, runCheck } from "./gate/checks.ts";
-import { endAllProcesses, runBounded } from "./gate/processes.ts";
-import { filesOf, type Gate } from "./gate/split.ts";
-import { type FileResult, findTestFiles, runTestFile } from "./gate/test_files.ts";
+import { findRuntime, OWN_RUNTIME, PROJECT_ROOT, type Runtime } from "../node/command/runtimes.ts";
+import { changedPaths, turnOf } from "./gate/checkout.ts";
+import { listChecks } from "./gate/checks.ts";
+import { GATE_FOLDER, noteTiming, readDurations, recordDurations } from "./gate/durations.ts";
+import { isExclusive, type Job } from "./gate/jobs.ts";
+import { type Options, readTestOptions, USAGE } from "./gate/options.ts";
+import { endAllProcesses } from "./gate/processes.ts";
+import { openProgress, type Progress } from "./gate/progress.ts";
+import { describeOutcome, describeRotation, repeatFailures, summaryOf } from "./gate/report.ts";
+import { type Outcome, runJob } from "./gate/run_job.ts";
+import { type Budget, createSchedule } from "./gate/schedule.ts";
+import { type Catalogue, describeRest, namesOf, selectJobs } from "./gate/select.ts";
+import { describeSkips, INSTALL_ERRORS_VARIABLE, lacksProgram } from "./gate/skips.ts";
+import { findTestFiles } from "./gate/test_files.ts";
+import { isCoreIdle, runSchedule, watchIdleCores } from "./gate/workers.ts";
 import { providePrebuild } from "./package/prebuild.ts";
 
-const PARTS = ["check", "lint", "tidy", "types", "simulate", "node", "deno"] as const;
-type Part = (typeof PARTS)[number];
-const JOBS_MAX = 64;
-
-const CHECK_GROUPS: Readonly<Record<Part, readonly CheckGroup[]>> = {
-  check: ["lint", "tidy", "types"],
-  lint: ["lint"],
-  tidy: ["tidy"],
-  types: ["types"],
-  simulate: ["simulate"],
-  node: [],
-  deno: [],
-};
-
-const OPTIONS = {
-  long: { type: "boolean", about: "the long gate: slow checks and tests" },
-  only: { type: "string", multiple: true, value: "PART", about: `one part: ${PARTS.join(", ")}; may be repeated` },
-  jobs: { type: "string", value: "N", about: "processes at a time (2)" },
-  help: { type: "boolean", short: "h", about: "this text" },
-} as const;
-
-const USAGE = helpOf(OPTIONS, {
-  usage: "npm test -- [options] [FILTER ...]        (with Deno: deno task test [options] [FILTER ...])",
-  about:
-    "Runs the quick gate: checks, then tests of every folder on Node and on Deno. A FILTER runs all test files whose path contains it, on both; --only runs all of one part.",
-  examples: ["npm test -- consensus ledger", "npm test -- --only node client/rpc"],
-});
-
-interface Options {
-  /** Undefined runs what `only` and `filters` select from both gates. */
-  readonly gate: Gate | undefined;
-  readonly only: readonly Part[];
-  readonly filters: readonly string[];
-  readonly jobs: number;
-}
-
-interface Totals {
-  passed: number;
-  failed: number;
-  skipped: number;
-}
-
-const totals: Totals = { passed: 0, failed: 0, skipped: 0 };
-/** Printed again at the end, because a CI system may show only the last lines of a log. */
-const failures: string[] = [];
-const REPEATED_LINES_MAX = 12;
+/** This long after its budget a run ends every process, and reports what was not done as failed. CI stops a run after 90 minutes. */
+const OVERRUN_SECONDS_MAX = 40 * 60;
+const ROTATION_SECONDS_MIN = 5 * 60;
 
 async function main(args: readonly string[]): Promise<number> {
   const options = readTestOptions(args);
@@ -64,138 +32,101 @@ async function main(args: readonly string[]): Promise<number> {
     print(USAGE);
     return EXIT_CODES.ok;
   }
+  const deno = findRuntime("deno");
+  const runtimes = [findRuntime("node"), deno].filter((runtime) => runtime !== undefined);
+  const catalogue = { checks: listChecks(deno), files: findTestFiles(), runtimes, durations: readDurations() };
+  if (!options.isRecording) return runGate(catalogue, options);
+  const names = catalogue.files.flatMap((file) => [`node ${file}`, `deno ${file}`]);
+  for (const line of recordDurations([...names, ...catalogue.checks.map(({ name }) => `check ${name}`)])) print(line);
+  return EXIT_CODES.ok;
+}
+
+async function runGate(catalogue: Catalogue, options: Options): Promise<number> {
+  const idleCores = watchIdleCores();
+  const outcomes = requireRuntimes(catalogue.runtimes, options);
+  const progress = options.keepsProgress ? openProgressOf(catalogue.runtimes) : undefined;
+  const asked = new Set(namesOf(selectJobs(catalogue, options)));
+  const earlier = (progress?.passed ?? []).filter(({ name }) => asked.has(name));
+  if (earlier.length > 0) print(`${earlier.length} of ${asked.size} tasks have passed on these sources in an earlier run, and are counted`);
+  const jobs = selectJobs(catalogue, options, new Set(earlier.map(({ name }) => name)));
+  if (jobs.some(({ work }) => work.type === "files")) await providePrebuild();
+  const ran = await runJobs(jobs, options, progress);
+  outcomes.push(...earlier, ...ran.outcomes);
+
+  const isWhole = options.only.length === 0 && options.filters.length === 0;
+  const unrecorded = ran.outcomes.filter(({ name }) => name.startsWith("node ") && !catalogue.durations.has(name));
+  const errorsFile = process.env[INSTALL_ERRORS_VARIABLE];
+  const lines = [
+    ...ran.notes,
+    ...(isWhole && options.gate !== undefined ? [describeRest(catalogue, options)] : []),
+    ...(unrecorded.length > 0 ? [`${unrecorded.length} files have no recorded duration, and ran alone: npm test -- --record`] : []),
+    ...describeSkips(outcomes, errorsFile === undefined ? "" : readFileSync(errorsFile, "utf8")),
+    ...repeatFailures(outcomes),
+  ];
+  const isEmpty = outcomes.every(({ passed, failed }) => passed + failed === 0);
+  if (isEmpty) lines.push("Nothing ran: no test file matched.");
+  for (const line of [...lines, ...summaryOf(outcomes, { seconds: performance.now() / 1_000, idleCores: idleCores() })]) print(line);
+  if (isEmpty || outcomes.some(({ failed }) => failed > 0)) return 1;
+  if (isWhole) progress?.remove();
+  return EXIT_CODES.ok;
+}
+
+/** `notes` say what a budget has left out. */
+async function runJobs(jobs: readonly Job[], options: Options, progress?: Progress): Promise<{ outcomes: Outcome[]; notes: string[] }> {
+  const budget = budgetOf(options);
+  const schedule = createSchedule(
+    jobs.filter((job) => !isExclusive(job)),
+    budget,
+  );
+  const outcomes: Outcome[] = [];
+  const interruption = new AbortController();
   for (const signal of END_SIGNALS) {
     process.once(signal, () => {
-      endAllProcesses();
-      process.exit(INTERRUPTED_EXIT_CODE);
+      interruption.abort();
+      void endAllProcesses().finally(() => process.exit(INTERRUPTED_EXIT_CODE));
     });
   }
-  return runGate(options);
-}
-
-async function runGate(options: Options): Promise<number> {
-  const deno = findRuntime("deno");
-  const groups = options.only.flatMap((part) => CHECK_GROUPS[part]);
-  const isWhole = options.only.length === 0;
-  const { gate } = options;
-  const named = listChecks(deno).filter((check) => (isWhole && options.filters.length === 0) || groups.includes(check.group));
-  const checks = named.filter((check) => gate === undefined || check.gate === gate);
-  const files = findTestFiles(options.filters);
-  const runtimes = (["node", "deno"] as const)
-    .filter((name) => isWhole || options.only.includes(name))
-    .flatMap((name) => requireRuntime(name, deno) ?? []);
-  // With Deno alone, it takes the place of Node.
-  const filesOn = (name: RuntimeName, of = gate) =>
-    of === undefined ? files : filesOf(of, runtimes.length === 1 && isWhole ? "node" : name, files);
-  const jobs = runtimes.flatMap((runtime) => filesOn(runtime.name).map((file) => () => runAndReport(runtime, file)));
-  if (jobs.length > 0) await providePrebuild();
-  // One queue, so that no core idles while the last check runs.
-  const queue = [...checks.map((check) => async () => void reportCheck(await runCheck(check))), ...jobs];
-  const results = (await runBounded<FileResult | undefined>(queue, options.jobs)).filter((result) => result !== undefined);
-  reportSkips(results);
-  if (gate === "long" && runtimes.length > 1) {
-    const count = files.length - filesOn("deno", "quick").length - filesOn("deno").length;
-    print(`left out, for \`npm run test:deno\`: ${count} of ${files.length} test files on deno`);
+  function report(outcome: Outcome): void {
+    outcomes.push(outcome);
+    print(describeOutcome(outcome));
+    progress?.note(outcome);
+    if (outcome.failed === 0 && !outcome.skips.some(lacksProgram)) noteTiming(outcome.name, outcome.durationMs);
   }
-  if (gate === "quick") {
-    const counts = runtimes.map(({ name }) => `${filesOn(name, "long").length} of ${files.length} test files on ${name}`);
-    const others = named.filter((check) => !checks.includes(check)).map(({ name }) => name);
-    print(`left out, for \`npm run test:long\`: ${counts.join(", ")}; the checks: ${others.join("; ")}`);
-  }
-  for (const failure of failures) print(failure);
-  const ran = totals.passed + totals.failed;
-  if (ran === 0) print("Nothing ran: no test file matched.");
-  print(summaryOf(results, checks.length));
-  print(`${totals.passed} passed, ${totals.failed} failed${totals.skipped > 0 ? `, ${totals.skipped} skipped` : ""}`);
-  return totals.failed > 0 || ran === 0 ? 1 : 0;
+  const endMs = ((budget?.seconds ?? Number.POSITIVE_INFINITY) + OVERRUN_SECONDS_MAX) * 1_000;
+  const run = (job: Job): Promise<void> => runJob(job, { endMs, report, signal: interruption.signal });
+  for (const job of jobs.filter(isExclusive)) await run(job);
+  await runSchedule(schedule, { ...options.workers, run, isCoreIdle });
+  // The handler of the signal ends the process.
+  if (interruption.signal.aborted) await new Promise(() => undefined);
+  return { outcomes, notes: budget === undefined ? [] : describeRotation(jobs, budget.turn, schedule.started) };
 }
 
-/** npm installs both runtimes, so a missing one is a failure. With Deno alone, the missing Node is only reported. */
-function requireRuntime(name: RuntimeName, deno: Runtime | undefined): Runtime | undefined {
-  const runtime = name === "deno" ? deno : findRuntime("node");
-  if (runtime !== undefined) {
-    print(`${name} ${runtime.version}`);
-  } else if (OWN_RUNTIME === "deno") {
-    print("node  no Node 24 or newer here: its half of the tests is left out (npm ci installs Node)");
-  } else {
-    totals.failed++;
-    print(`not ok  ${name} was not found: npm ci installs it`);
-  }
-  return runtime;
+function budgetOf({ budgetSeconds: seconds, turn, workers }: Options): Budget | undefined {
+  if (seconds === undefined) return undefined;
+  const rotationSecondsMin = Math.min(seconds, ROTATION_SECONDS_MIN);
+  return { seconds, rotationSecondsMin, cores: workers.count, turn: turn ?? turnOf(PROJECT_ROOT), changed: changedPaths(PROJECT_ROOT) };
 }
 
-function reportCheck({ check, process: result }: CheckResult): void {
-  const isPassed = result.exitCode === 0 && !result.isOverdue;
-  if (isPassed) totals.passed++;
-  else totals.failed++;
-  print(
-    `${isPassed ? "ok    " : "not ok"} ${seconds(result.durationMs)}  check  ${check.name}${result.isOverdue ? " (not done in time)" : ""}`,
-  );
-  if (isPassed) return;
-  printBlock(result.stdout + result.stderr);
-  noteFailure(check.name, result.stdout + result.stderr);
+function openProgressOf(runtimes: readonly Runtime[]): Progress {
+  const versions = runtimes.map(({ name, version }) => `${name} ${version}`).join(" ");
+  return openProgress({ root: PROJECT_ROOT, file: join(GATE_FOLDER, "progress"), runtimes: versions, print });
 }
 
-function noteFailure(name: string, output: string): void {
-  const lines = output.split("\n").filter((line) => !/^\s*(ok\b|$)/.test(line));
-  failures.push([`failed ${name}`, ...lines.slice(0, REPEATED_LINES_MAX)].join("\n         "));
-}
-
-async function runAndReport(runtime: Runtime, file: string): Promise<FileResult> {
-  const result = await runTestFile(runtime, file);
-  const { report, fileFailure } = result;
-  totals.passed += report.passed;
-  totals.failed += report.failed + (fileFailure === undefined ? 0 : 1);
-  totals.skipped += report.skipped;
-  const isPassed = report.failed === 0 && fileFailure === undefined;
-  const failed = isPassed ? "" : `, ${report.failed} failed`;
-  const skipped = report.skipped === 0 ? "" : `, ${report.skipped} skipped`;
-  const counts = `(${report.passed} passed${failed}${skipped})`;
-  print(`${isPassed ? "ok    " : "not ok"} ${seconds(result.process.durationMs)}  ${runtime.name}   ${file} ${counts}`);
-  if (fileFailure !== undefined) print(`         ${file}: ${fileFailure}`);
-  for (const failure of report.failures) printBlock(`${failure.path.join(" > ")}\n${failure.detail}`);
-  if (!isPassed) printBlock(result.process.stderr);
-  if (fileFailure !== undefined && report.failures.length === 0) printBlock(result.process.stdout);
-  const [first] = report.failures;
-  if (!isPassed)
-    noteFailure(`${runtime.name} ${file}`, first === undefined ? `${fileFailure}` : `${first.path.join(" > ")}\n${first.detail}`);
-  return result;
-}
-
-/** Each distinct skip once, so that a missing prerequisite is seen. */
-function reportSkips(results: readonly FileResult[]): void {
-  const skips = new Set(results.flatMap((result) => result.report.skips.map((skip) => `${result.file} ${skip}`)));
-  for (const skip of skips) print(`skip   ${skip}`);
-}
-
-function summaryOf(results: readonly FileResult[], checks: number): string {
-  const casesOn = (name: RuntimeName): number =>
-    results
-      .filter((result) => result.runtime.name === name)
-      .reduce((sum, { report }) => sum + report.passed + report.failed + report.skipped, 0);
-  return `${checks} checks, ${casesOn("node")} test cases on Node, ${casesOn("deno")} on Deno, ${seconds(performance.now()).trim()}`;
-}
-
-/** Returns undefined for `--help`. */
-function readTestOptions(args: readonly string[]): Options | undefined {
-  const { values, words } = readOptionsAndWords(args, OPTIONS);
-  if (values.help === true) return undefined;
-  const only = (values.only ?? []).map((name) => choiceOf<Part>(name, { name: "--only", allowed: PARTS, fallback: "check" }));
-  const isNarrowed = only.length > 0 || words.length > 0;
-  const gate = values.long === true ? "long" : isNarrowed ? undefined : "quick";
-  return { gate, only, filters: words, jobs: integerOf(values.jobs, { name: "--jobs", min: 1, max: JOBS_MAX, fallback: 2 }) };
-}
-
-function seconds(durationMs: number): string {
-  return `${(durationMs / 1_000).toFixed(1).padStart(6)} s`;
+/** npm installs both runtimes, so a missing one is a failure, which this returns. With Deno alone, the missing Node is only reported. */
+function requireRuntimes(runtimes: readonly Runtime[], { only }: Options): Outcome[] {
+  const wanted = (["node", "deno"] as const).filter((name) => only.length === 0 || only.includes(name));
+  return wanted.flatMap((name) => {
+    const runtime = runtimes.find((each) => each.name === name);
+    if (runtime !== undefined) print(`${name} ${runtime.version}`);
+    else if (OWN_RUNTIME === "deno") print("node  no Node 24 or newer here: its half of the tests is left out (npm ci installs Node)");
+    if (runtime !== undefined || OWN_RUNTIME === "deno") return [];
+    const failure = { text: `${name} was not found: npm ci installs it`, command: `npx ${name} --version` };
+    return [{ name: `check ${name} is installed`, durationMs: 0, passed: 0, failed: 1, skipped: 0, skips: [], failure }];
+  });
 }
 
 function print(line: string): void {
   process.stdout.write(`${line}\n`);
-}
-
-function printBlock(text: string): void {
-  if (text.trim() !== "") print(text.trimEnd().replace(/^/gm, "         "));
 }
 
 await runCommand({ name: "test", run: main });

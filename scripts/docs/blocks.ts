@@ -87,6 +87,10 @@ export function actionOf({ language, markers }: Block): Action | undefined {
   return Object.hasOwn(ACTIONS, language) ? ACTIONS[language] : undefined;
 }
 
+/** A page with a wrong marker counts, so that running it reports the marker. */
+export const hasBlocksToRun = ({ blocks, errors }: Page): boolean =>
+  errors.length > 0 || blocks.some((block) => actionOf(block) !== "none");
+
 /** The test that a `tested-by` marker names must exist, and it or a file that it imports must name the page. */
 export function checkTestsOf({ path, blocks }: Page, root = PROJECT_ROOT): string[] {
   const read = (file: string): string => (existsSync(join(root, file)) ? readFileSync(join(root, file), "utf8") : "");

@@ -7,7 +7,7 @@ import process from "node:process";
 import { END_SIGNALS, INTERRUPTED_EXIT_CODE } from "../../node/command/run.ts";
 import { GATE_ENVIRONMENT } from "../gate/environment.ts";
 import { runBounded } from "../gate/processes.ts";
-import { actionOf, type Page, parsePage } from "./blocks.ts";
+import { hasBlocksToRun, type Page, parsePage } from "./blocks.ts";
 import { linkPackage } from "./project.ts";
 import { runPage } from "./run_page.ts";
 import { createSandbox, portReplacer, type Sandbox } from "./sandbox.ts";
@@ -92,7 +92,7 @@ export async function runManual(pages: readonly Page[], { node, packed, print, i
 
 /** The pages of one group share a sandbox. */
 function groupsOf(pages: readonly Page[]): (readonly Page[])[] {
-  const runnable = pages.filter(({ blocks, errors }) => errors.length > 0 || blocks.some((block) => actionOf(block) !== "none"));
+  const runnable = pages.filter(hasBlocksToRun);
   const sharing = runnable.filter((page) => page.usesSharedTestnet);
   const alone = runnable.filter((page) => !page.usesSharedTestnet).map((page) => [page]);
   return sharing.length === 0 ? alone : [[SHARED_TESTNET, ...sharing], ...alone];

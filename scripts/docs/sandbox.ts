@@ -3,6 +3,7 @@
 
 import { randomInt } from "node:crypto";
 import { mkdirSync, mkdtempSync } from "node:fs";
+import { createServer } from "node:net";
 import { join } from "node:path";
 import process from "node:process";
 import { DEFAULT_URL } from "../../client/testnet.ts";
@@ -23,13 +24,11 @@ export interface Sandbox {
 const DEFAULT_PORT = Number(new URL(DEFAULT_URL).port);
 /** A replaced port stands for this many, so that each node of a network can have the next one. */
 const PORTS_IN_RANGE = 10;
+const RANGE_STEP = 2 * PORTS_IN_RANGE;
 /** Below the ports that testnets pick, so that none takes a port before the page listens on it. */
 const PORTS = { min: 12_000, max: 20_000 } as const;
 const ATTEMPTS_MAX = 100;
 const DOWN = `node ${quote(join(PROJECT_ROOT, "scripts", "testnet.ts"))} down`;
-
-/** The first ports of all ranges that this process has handed out. Their owners may not listen yet. */
-const reserved = new Set<number>();
 
 /** `folder` must have a short path, because a testnet's control socket lies below it. */
 export async function createSandbox(folder: string, variables: Readonly<Record<string, string>>): Promise<Sandbox> {
@@ -67,11 +66,23 @@ export async function portReplacer(shown: readonly number[], { defaultPort }: Sa
 
 async function choosePortRange(): Promise<number> {
   for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
-    const first = PORTS.min + PORTS_IN_RANGE * randomInt((PORTS.max - PORTS.min) / PORTS_IN_RANGE);
-    if (reserved.has(first)) continue;
-    reserved.add(first);
+    const first = PORTS.min + RANGE_STEP * randomInt((PORTS.max - PORTS.min) / RANGE_STEP);
+    if (!(await holdPort(first + PORTS_IN_RANGE))) continue;
     const areFree = await Promise.all(Array.from({ length: PORTS_IN_RANGE }, (_, offset) => canBind(first + offset)));
     if (areFree.every(Boolean)) return first;
   }
   throw new CommandFailure("environment", `no ${PORTS_IN_RANGE} free ports in a row between ${PORTS.min} and ${PORTS.max}`);
+}
+
+/** Reserves a range by listening on the port after it until this process ends. Its page may not listen yet, and the gate runs pages in
+ *  several processes. */
+function holdPort(port: number): Promise<boolean> {
+  return new Promise((resolve) => {
+    const server = createServer((socket) => socket.destroy());
+    server.once("error", () => resolve(false));
+    server.listen(port, "127.0.0.1", () => {
+      server.unref();
+      resolve(true);
+    });
+  });
 }

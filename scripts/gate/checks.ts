@@ -3,14 +3,14 @@
 
 import { existsSync, readdirSync } from "node:fs";
 import { join, sep } from "node:path";
+import { CACHE } from "../../node/command/paths.ts";
 import { OWN_RUNTIME, PROJECT_ROOT, type Runtime, scriptArgs } from "../../node/command/runtimes.ts";
 import { CANARY } from "../../simulator/mutants/canary.ts";
-import { GATE_ENVIRONMENT } from "./environment.ts";
+import { hasBlocksToRun, manualPages, readPage } from "../docs/blocks.ts";
+import type { Gate } from "./durations.ts";
 import { findNpm } from "./npm.ts";
-import { type ProcessResult, runProcess } from "./processes.ts";
-import type { Gate } from "./split.ts";
 
-export type CheckGroup = "lint" | "tidy" | "types" | "simulate" | "package";
+export type CheckGroup = "lint" | "tidy" | "types" | "simulate" | "mutants" | "package";
 
 export interface Check {
   readonly name: string;
@@ -18,21 +18,20 @@ export interface Check {
   readonly gate: Gate;
   readonly command: string;
   readonly args: readonly string[];
-}
-
-export interface CheckResult {
-  readonly check: Check;
-  readonly process: ProcessResult;
+  /** Set if a run with a budget may leave it out: the path whose change makes it run early. */
+  readonly rotatesAs?: string;
+  /** It measures speed, so nothing runs beside it. */
+  readonly isExclusive?: true;
 }
 
 /** The folders in which typescript-eslint checks promises. */
 const ADAPTER_FOLDERS = ["storage", "p2p", "node", "modules", "client", "simulator", "testnet", "scripts"];
-/** Ends a check that hangs. The longest, the manual's code blocks, takes up to 1,200 s on a slow machine. */
-const CHECK_DEADLINE_MS = 2_100_000;
 /** Chaos scenarios on real processes. The quick gate's covers messages; these cover connections, processes and a changing validator set. */
 const LONG_SCENARIOS = ["broken_connections", "one_key_twice", "members_partition"];
+/** A slice takes about a minute. */
+const MUTANT_SLICES = 48;
 
-/** All checks, in the order in which they are started. Without Deno its compiler's check is left out. */
+/** All checks. Without Deno its compiler's check is left out. */
 export function listChecks(deno: Runtime | undefined): Check[] {
   const tool = (name: string, group: CheckGroup, script: string, ...args: readonly string[]): Check => ({
     name,
@@ -41,16 +40,20 @@ export function listChecks(deno: Runtime | undefined): Check[] {
     command: process.execPath,
     args: scriptArgs(OWN_RUNTIME, script, args),
   });
-  const tsc = "node_modules/typescript/bin/tsc";
+  const tsc = (name: string, folder: string): Check => {
+    const cache = join(CACHE, "types", `${name.replace(/\W/g, "_")}.tsbuildinfo`);
+    return tool(name, "types", "node_modules/typescript/bin/tsc", "-p", folder, "--incremental", "--tsBuildInfoFile", cache);
+  };
   const checks = [
     tool("biome check", "lint", "node_modules/@biomejs/biome/bin/biome", "check", "--error-on-warnings", "."),
     long(tool("eslint", "lint", "node_modules/eslint/bin/eslint.js", "--max-warnings", "0", ...ADAPTER_FOLDERS.filter(isInProject))),
     tool("tidy", "tidy", "scripts/tidy.ts"),
     tool("the manual: reference, code blocks and sidebar", "tidy", "scripts/docs.ts", "check"),
-    tool("tsc", "types", tsc, "-p", "."),
+    tsc("tsc", "."),
     ...simulations(tool),
+    ...mutantSlices(tool).map(long),
     ...packageChecks(tool).map(long),
-    ...nestedProjects().map((folder) => tool(`tsc ${folder}`, "types", tsc, "-p", folder)),
+    ...nestedProjects().map((folder) => tsc(`tsc ${folder}`, folder)),
   ];
   if (deno !== undefined) {
     const command = deno.executable;
@@ -98,23 +101,36 @@ function simulations(tool: MakeCheck): Check[] {
     tool("twins, exhaustive and small", "simulate", "scripts/twins.ts", "--rounds", "2", "--phases", "1", "--exhaustive"),
     tool("chaos, three more scenarios on real processes", "simulate", "scripts/chaos.ts", ...scenarios),
     tool("mutants, the canary", "simulate", "scripts/mutants.ts", "--only", CANARY),
+    tool("simulate 4 seeds of speed under attack", "simulate", "scripts/simulate.ts", "--attacks", "--seeds", "1..4"),
   ];
-  return [...quick, ...others.map(long)];
+  const speed = tool(
+    "chaos, speed under attack on real processes",
+    "simulate",
+    "scripts/chaos.ts",
+    "--scenario",
+    "slow_leader_and_squatter",
+  );
+  return [...quick, ...others.map(long), long({ ...speed, isExclusive: true })];
+}
+
+/** Each planted bug that names a scenario or a test, against that alone. */
+function mutantSlices(tool: MakeCheck): Check[] {
+  return Array.from({ length: MUTANT_SLICES }, (_, index) => {
+    const slice = `${index + 1}/${MUTANT_SLICES}`;
+    const check = tool(`mutants, slice ${slice}`, "mutants", "scripts/mutants.ts", "--quick", "--slice", slice);
+    return { ...check, rotatesAs: "simulator/mutants/mutation_run.ts" };
+  });
 }
 
 /** These need npm and Node, so they are left out with Deno alone. */
 function packageChecks(tool: MakeCheck): Check[] {
   if (findNpm() === undefined) return [];
+  const pages = manualPages().filter((path) => hasBlocksToRun(readPage(path)) && !readPage(path).installsPackage);
   return [
     tool("the package, installed and run", "package", "scripts/package.ts", "--check"),
-    tool("the manual's code blocks, run", "package", "scripts/docs.ts", "run"),
+    ...pages.map((path) => ({ ...tool(`the code blocks of ${path}`, "package", "scripts/docs.ts", "run", path), rotatesAs: path })),
     tool("the manual's site, built and searched", "package", "scripts/docs.ts", "build"),
   ];
-}
-
-export async function runCheck(check: Check): Promise<CheckResult> {
-  const { command, args } = check;
-  return { check, process: await runProcess({ command, args, cwd: PROJECT_ROOT, env: GATE_ENVIRONMENT, deadlineMs: CHECK_DEADLINE_MS }) };
 }
 
 function isInProject(folder: string): boolean {

@@ -1,6 +1,9 @@
 /** The environment of every process that the gate starts: no colours, no network lookups, and a compile cache. tap's timeout per test, in
  *  seconds, is too short for a busy machine, which relies on the deadline of the file. */
 
+import { homedir } from "node:os";
+import { delimiter, join } from "node:path";
+import process from "node:process";
 import { COMPILE_CACHE } from "../../node/command/runtimes.ts";
 
 export const GATE_ENVIRONMENT: Readonly<Record<string, string>> = {
@@ -9,3 +12,16 @@ export const GATE_ENVIRONMENT: Readonly<Record<string, string>> = {
   DENO_NO_UPDATE_CHECK: "1",
   NODE_COMPILE_CACHE: COMPILE_CACHE,
 };
+
+/** Where .ci/run installs the optional peers and programs. */
+const INSTALLED = join(homedir(), ".cache");
+const PEERS = join(INSTALLED, "sealstone-peers", "node_modules");
+const PROGRAMS = [join(INSTALLED, "sealstone-engines", "bin"), join(INSTALLED, "sealstone-workerd", "node_modules", ".bin")];
+
+/** Long tasks find what .ci/run has installed. Quick ones never find its peers, since some test what users see without them. */
+export function environmentOf({ hasPeers }: { readonly hasPeers: boolean }): Readonly<Record<string, string | undefined>> {
+  const listed = (name: string): string[] => (process.env[name] ?? "").split(delimiter).filter((path) => path !== "");
+  const own = listed("NODE_PATH").filter((path) => path !== PEERS);
+  if (!hasPeers) return { ...GATE_ENVIRONMENT, NODE_PATH: own.join(delimiter) || undefined };
+  return { ...GATE_ENVIRONMENT, NODE_PATH: [...own, PEERS].join(delimiter), PATH: [...listed("PATH"), ...PROGRAMS].join(delimiter) };
+}

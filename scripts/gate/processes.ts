@@ -2,12 +2,14 @@
  *  When a process is over, whatever it left running in its group is ended too. */
 
 import { type ChildProcess, spawn } from "node:child_process";
+import { setTimeout as sleep } from "node:timers/promises";
 
 export interface ProcessPlan {
   readonly command: string;
   readonly args: readonly string[];
   readonly cwd: string;
-  readonly env: Readonly<Record<string, string>>;
+  /** Added to the environment of this process. Undefined removes a variable. */
+  readonly env: Readonly<Record<string, string | undefined>>;
   readonly deadlineMs: number;
 }
 
@@ -22,6 +24,9 @@ export interface ProcessResult {
 
 /** Output beyond this many characters per stream is dropped: a test in a printing loop must not take the gate with it. */
 const OUTPUT_CHARACTERS_MAX = 16 * 1_024 * 1_024;
+
+const SHUTDOWN_MS = 10_000;
+const SHUTDOWN_POLL_MS = 50;
 
 const running = new Set<ChildProcess>();
 
@@ -55,8 +60,11 @@ export function runProcess(plan: ProcessPlan): Promise<ProcessResult> {
   });
 }
 
-/** Kills all running processes, for Ctrl-C. */
-export function endAllProcesses(): void {
+/** Ends all running processes, for Ctrl-C. They get a moment to stop the testnets that they have started in groups of their own. */
+export async function endAllProcesses(): Promise<void> {
+  for (const child of running) endGroup(child, "SIGTERM");
+  const endMs = performance.now() + SHUTDOWN_MS;
+  while (running.size > 0 && performance.now() < endMs) await sleep(SHUTDOWN_POLL_MS);
   for (const child of running) endGroup(child);
 }
 
@@ -86,10 +94,10 @@ function collectText(stream: NodeJS.ReadableStream): () => string {
   return () => chunks.join("");
 }
 
-function endGroup(child: ChildProcess): void {
+function endGroup(child: ChildProcess, signal: NodeJS.Signals = "SIGKILL"): void {
   if (child.pid === undefined) return;
   try {
-    process.kill(-child.pid, "SIGKILL");
+    process.kill(-child.pid, signal);
   } catch (error) {
     const isGone = error instanceof Error && "code" in error && error.code === "ESRCH";
     if (!isGone) throw error;

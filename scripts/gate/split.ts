@@ -1,11 +1,9 @@
-/** Which tests each gate runs. The quick one has eight minutes on two cores, and both together have 55. Together they run every file on
- *  Node. On Deno they run a file of each folder, and those that depend most on the runtime; `npm run test:deno` runs all. */
+/** Which test files each gate runs. Together the two run every file on Node. On Deno they run a file of each folder, and those that depend
+ *  most on the runtime; `npm run test:all` runs the others too. */
 
 import { dirname } from "node:path";
 import type { RuntimeName } from "../../node/command/runtimes.ts";
-import { LONG_TESTS } from "./long_tests.ts";
-
-export type Gate = "quick" | "long";
+import type { Durations, Gate } from "./durations.ts";
 
 /** Prefixes of the files that the long gate runs on Deno: disk, sockets, processes, native addons, WebAssembly, and results that must be
  *  equal on both runtimes. */
@@ -34,13 +32,50 @@ export const ON_DENO: readonly string[] = [
   "test/types/",
 ];
 
-/** The files of one gate on one runtime. On Node the quick gate has all that are not listed as long. On Deno it has the first of those in each folder:
- *  the code is the same, and starting a process for each file would take most of its time. */
-export function filesOf(gate: Gate, runtime: RuntimeName, all: readonly string[]): readonly string[] {
-  const short = all.filter((file) => !LONG_TESTS.includes(file));
-  const quick = new Set(
-    runtime === "node" ? short : [...Map.groupBy(short, (file) => dirname(file)).values()].flatMap((files) => files.slice(0, 1)),
-  );
-  if (gate === "quick") return all.filter((file) => quick.has(file));
-  return all.filter((file) => !quick.has(file) && (runtime === "node" || ON_DENO.some((prefix) => file.startsWith(prefix))));
+/** Prefixes of the short run on Deno: the golden vectors, and a file each for native addons, WebAssembly, the disk and a socket. */
+export const QUICK_ON_DENO: readonly string[] = [
+  "modules/programs/test/vm.test.ts",
+  "test/client/addresses.test.ts",
+  "test/conformance/",
+  "test/crypto/hashes.test.ts",
+  "test/storage/old_index.test.ts",
+];
+
+/** Quick files with cases that need an optional peer. The quick gate has no peers, so the long one runs these files again. */
+export const ALSO_WITH_PEERS: readonly string[] = ["modules/blobs/test/coding.test.ts"];
+
+/** Quick files share a process from one of these prefixes to the next, for about half a minute. Larger batches would leave a core idle at
+ *  the end. The cuts do not follow the durations, because a recording must not change which files meet in a process. */
+export const BATCH_STARTS: readonly string[] = [
+  "modules/",
+  "modules/m",
+  "modules/r",
+  "test/",
+  "test/f",
+  "test/node/",
+  "test/p",
+  "test/scripts/",
+  "test/simulator/",
+  "test/storage/",
+];
+
+/** Prefixes of quick files that cannot share a process, because they test something that a process has only once. */
+export const ALONE: readonly string[] = [
+  // The SDK remembers the nonces that it has handed out.
+  "test/client/rpc.test.ts",
+];
+
+export const hasPrefix = (file: string, prefixes: readonly string[]): boolean => prefixes.some((prefix) => file.startsWith(prefix));
+
+/** A file without a recorded duration is quick, so that it runs. */
+export const isLongFile = (file: string, durations: Durations): boolean => durations.get(`node ${file}`)?.isLong === true;
+
+/** The files of one gate on one runtime. */
+export function filesOf(gate: Gate, runtime: RuntimeName, all: readonly string[], durations: Durations): readonly string[] {
+  const short = all.filter((file) => !isLongFile(file, durations));
+  const quick = new Set(runtime === "node" ? short : short.filter((file) => hasPrefix(file, QUICK_ON_DENO)));
+  if (gate === "quick") return [...quick];
+  if (runtime === "node") return all.filter((file) => !quick.has(file) || ALSO_WITH_PEERS.includes(file));
+  const firstOfFolders = new Set([...Map.groupBy(short, (file) => dirname(file)).values()].map(([first]) => first));
+  return all.filter((file) => !quick.has(file) && (firstOfFolders.has(file) || hasPrefix(file, ON_DENO)));
 }

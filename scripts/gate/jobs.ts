@@ -1,0 +1,66 @@
+/** A task is a check, or a test file on a runtime. A job is what one process runs: one task, or a batch of quick files. */
+
+import type { Runtime } from "../../node/command/runtimes.ts";
+import type { Check } from "./checks.ts";
+import type { Durations, Gate } from "./durations.ts";
+import { ALONE, ALSO_WITH_PEERS, BATCH_STARTS, hasPrefix, isLongFile } from "./split.ts";
+
+export interface Task {
+  /** `node FILE`, `deno FILE` or `check NAME`. */
+  readonly name: string;
+  /** The recorded duration, or a guess. */
+  readonly seconds: number;
+}
+
+export interface Job {
+  readonly tasks: readonly Task[];
+  readonly seconds: number;
+  /** Whether it finds the optional peers and programs. */
+  readonly hasPeers: boolean;
+  /** The paths whose change makes it run early. Empty if a run with a budget must run it. */
+  readonly rotatesAs: readonly string[];
+  readonly work:
+    | { readonly type: "check"; readonly check: Check }
+    | { readonly type: "files"; readonly runtime: Runtime; readonly files: readonly string[] };
+}
+
+/** Guesses for tasks without a recorded duration. */
+const UNKNOWN_SECONDS = { file: 5, check: 30 };
+const DENO_TO_NODE = 1.4;
+/** What was promised to users is checked in every run. */
+const NEVER_ROTATED = "test/released/";
+
+export function jobOfCheck(check: Check, durations: Durations): Job {
+  const name = `check ${check.name}`;
+  const seconds = durations.get(name)?.seconds ?? UNKNOWN_SECONDS.check;
+  const rotatesAs = check.rotatesAs === undefined ? [] : [check.rotatesAs];
+  return { tasks: [{ name, seconds }], seconds, hasPeers: check.gate === "long", rotatesAs, work: { type: "check", check } };
+}
+
+/** Every file is in exactly one job. A batch has neighbours, which import much the same. A file that is long or has no recorded duration
+ *  gets a process of its own. */
+export function jobsOfFiles(runtime: Runtime, files: readonly string[], durations: Durations, gate: Gate | undefined): Job[] {
+  const hasPeers = (file: string): boolean => isLongFile(file, durations) || (gate !== "quick" && ALSO_WITH_PEERS.includes(file));
+  const isAlone = (file: string): boolean => hasPeers(file) || !durations.has(`node ${file}`) || hasPrefix(file, ALONE);
+  const taskOf = (file: string): Task => {
+    const name = `${runtime.name} ${file}`;
+    const onNode = durations.get(`node ${file}`)?.seconds ?? UNKNOWN_SECONDS.file;
+    return { name, seconds: durations.get(name)?.seconds ?? onNode * (runtime.name === "deno" ? DENO_TO_NODE : 1) };
+  };
+  const sharing = files.filter((file) => !isAlone(file));
+  const batches = Map.groupBy(sharing, (file) => BATCH_STARTS.findLast((start) => start <= file)).values();
+  return [...files.filter(isAlone).map((file) => [file]), ...batches].map((group) => ({
+    tasks: group.map(taskOf),
+    seconds: secondsOf(group.map(taskOf)),
+    hasPeers: group.some(hasPeers),
+    rotatesAs: group.some((file) => file.startsWith(NEVER_ROTATED)) ? [] : group,
+    work: { type: "files", runtime, files: group },
+  }));
+}
+
+export const isExclusive = ({ work }: Job): boolean => work.type === "check" && work.check.isExclusive === true;
+
+export const secondsOf = (parts: readonly { readonly seconds: number }[]): number => parts.reduce((sum, { seconds }) => sum + seconds, 0);
+
+/** With the longest jobs first, all cores finish at about the same time. */
+export const longestFirst = (jobs: readonly Job[]): Job[] => jobs.toSorted((left, right) => right.seconds - left.seconds);

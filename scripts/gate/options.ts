@@ -1,0 +1,67 @@
+/** The command line of the gate. */
+
+import { availableParallelism } from "node:os";
+import { usageFailure } from "../../node/command/failure.ts";
+import { choiceOf, helpOf, integerOf, readOptionsAndWords } from "../../node/command/options.ts";
+import type { Gate } from "./durations.ts";
+
+const PARTS = ["check", "lint", "tidy", "types", "simulate", "mutants", "node", "deno"] as const;
+export type Part = (typeof PARTS)[number];
+const JOBS_MAX = 64;
+const BUDGET_SECONDS_MAX = 86_400;
+
+const OPTIONS = {
+  long: { type: "boolean", about: "the long gate: slow checks and tests, and the manual's pages" },
+  budget: { type: "string", value: "SECONDS", about: "with --long: its checks, test/released/, and of the rest what fits this time" },
+  turn: { type: "string", value: "N", about: "with --budget: the turn of the rotation (the number of commits)" },
+  all: { type: "boolean", about: "everything on both runtimes; after an interruption, what has not passed yet" },
+  only: { type: "string", multiple: true, value: "PART", about: `one part: ${PARTS.join(", ")}; may be repeated` },
+  jobs: { type: "string", value: "N", about: "processes at a time (one for each core, and half as many more while cores are idle)" },
+  record: { type: "boolean", about: "runs nothing: merges the timings of earlier runs into scripts/gate/durations.tsv" },
+  help: { type: "boolean", short: "h", about: "this text" },
+} as const;
+
+export const USAGE = helpOf(OPTIONS, {
+  usage: "npm test -- [options] [FILTER ...]        (with Deno: deno task test [options] [FILTER ...])",
+  about:
+    "Runs the quick gate: checks, the quick tests on Node, and a few on Deno. A FILTER runs all test files whose path contains it, on both; --only runs all of one part.",
+  examples: ["npm test -- consensus ledger", "npm test -- --only node client/rpc", "npm run test:long -- --budget 600"],
+});
+
+export interface Options {
+  /** Undefined runs what `only` and `filters` select from everything. */
+  readonly gate: Gate | undefined;
+  readonly only: readonly Part[];
+  readonly filters: readonly string[];
+  readonly workers: { readonly count: number; readonly spare: number };
+  readonly budgetSeconds: number | undefined;
+  readonly turn: number | undefined;
+  readonly keepsProgress: boolean;
+  readonly isRecording: boolean;
+}
+
+/** Returns undefined for `--help`. */
+export function readTestOptions(args: readonly string[]): Options | undefined {
+  const { values, words } = readOptionsAndWords(args, OPTIONS);
+  if (values.help === true) return undefined;
+  const [isLong, isAll, isRecording] = [values.long === true, values.all === true, values.record === true];
+  if (isLong && isAll) throw usageFailure("--all includes --long; give one of them");
+  if (values.budget !== undefined && !isLong) throw usageFailure("--budget needs --long");
+  if (values.turn !== undefined && values.budget === undefined) throw usageFailure("--turn needs --budget");
+  if (isRecording && args.length > 1) throw usageFailure("--record takes nothing else; run the tests first");
+  const only = (values.only ?? []).map((name) => choiceOf<Part>(name, { name: "--only", allowed: PARTS, fallback: "check" }));
+  const isQuick = !isAll && only.length === 0 && words.length === 0;
+  const count = integerOf(values.jobs, { name: "--jobs", min: 1, max: JOBS_MAX, fallback: Math.min(availableParallelism(), JOBS_MAX) });
+  const optional = (name: "budget" | "turn", max: number): number | undefined =>
+    values[name] === undefined ? undefined : integerOf(values[name], { name: `--${name}`, min: 0, max, fallback: 0 });
+  return {
+    gate: isLong ? "long" : isQuick ? "quick" : undefined,
+    only,
+    filters: words,
+    workers: { count, spare: values.jobs === undefined ? Math.floor(count / 2) : 0 },
+    budgetSeconds: optional("budget", BUDGET_SECONDS_MAX),
+    turn: optional("turn", 2 ** 32),
+    keepsProgress: isAll,
+    isRecording,
+  };
+}

@@ -1,0 +1,81 @@
+/** The order of the jobs that a run with a budget may leave out. Pure: it needs no knowledge of earlier runs.
+ *
+ *  The jobs lie on a ring, each as long as its recorded duration. Turn n starts at frac(n × 0.618…) of the ring and goes on while there is
+ *  time. The golden ratio spreads consecutive turns evenly, however far each one gets, so the same rule serves slow and fast machines. */
+
+import { createHash } from "node:crypto";
+import { basename, dirname } from "node:path";
+import { type Job, secondsOf } from "./jobs.ts";
+
+export interface Rotation {
+  readonly jobs: readonly Job[];
+  readonly turn: number;
+  /** Changed paths, the most recent first. */
+  readonly changed: readonly string[];
+  /** The recorded seconds that this run is expected to get through. */
+  readonly capacitySeconds: number;
+}
+
+/** The jobs of changed folders get at most this part of the time, so that a large change does not stop the rotation. */
+export const CHANGED_SHARE = 1 / 3;
+const GOLDEN_STEP = (Math.sqrt(5) - 1) / 2;
+const RUNS_MAX = 1_000;
+
+/** Every job once: first those of changed folders, then the ring. */
+export function orderOf({ jobs, turn, changed, capacitySeconds }: Rotation): Job[] {
+  const ring = ringFrom(jobs, turn);
+  const ranks = new Map(ring.map((job) => [job, rankOf(job, changed)]));
+  const rank = (job: Job): number => ranks.get(job) ?? Number.POSITIVE_INFINITY;
+  // Among equals, those go first that the ring would reach last.
+  const candidates = ring.filter((job) => Number.isFinite(rank(job))).reverse();
+  const first = new Set<Job>();
+  let restSeconds = capacitySeconds * CHANGED_SHARE;
+  for (const job of candidates.sort((left, right) => rank(left) - rank(right))) {
+    if (job.seconds > restSeconds) continue;
+    restSeconds -= job.seconds;
+    first.add(job);
+  }
+  return [...first, ...ring.filter((job) => !first.has(job))];
+}
+
+/** The ring, from the job in which this turn starts. The order is that of a hash, so that every run samples all folders. */
+export function ringFrom(jobs: readonly Job[], turn: number): Job[] {
+  const keyed = jobs.map((job) => ({ job, key: createHash("sha256").update(`${job.tasks[0]?.name}`).digest("hex") }));
+  const ring = keyed.sort((left, right) => (left.key < right.key ? -1 : 1)).map(({ job }) => job);
+  let restSeconds = ((turn * GOLDEN_STEP) % 1) * secondsOf(ring);
+  const start = ring.findIndex(({ seconds }) => {
+    restSeconds -= seconds;
+    return restSeconds < 0;
+  });
+  return [...ring.slice(start), ...ring.slice(0, start)];
+}
+
+/** How many consecutive turns cover every job, if each gets as far on the ring as this one did. Undefined if it got nowhere. */
+export function runsToCover(jobs: readonly Job[], turn: number, started: ReadonlySet<Job>): number | undefined {
+  const ring = ringFrom(jobs, turn);
+  const end = ring.findIndex((job) => !started.has(job));
+  if (end === -1) return 1;
+  const share = secondsOf(ring.slice(0, end)) / secondsOf(ring);
+  const starts = [0, 1];
+  for (let runs = 2; runs <= RUNS_MAX; runs++) {
+    starts.push(((runs - 1) * GOLDEN_STEP) % 1);
+    starts.sort((left, right) => left - right);
+    if (starts.every((start, index) => start - (starts[index - 1] ?? 0) <= share)) return runs;
+  }
+  return undefined;
+}
+
+/** Lower runs earlier: a job whose own file has changed, then one whose folder has, each by recency. Infinite if neither has. */
+function rankOf({ rotatesAs }: Job, changed: readonly string[]): number {
+  const own = changed.findIndex((path) => rotatesAs.includes(path));
+  if (own !== -1) return own;
+  const subjects = new Set(rotatesAs.map(subjectOf));
+  const near = changed.findIndex((path) => !path.endsWith(".md") && subjects.has(subjectOf(path)));
+  return near === -1 ? Number.POSITIVE_INFINITY : changed.length + near;
+}
+
+/** The source folder that a path is about. Tests mirror the source tree, a module is one folder, and a page may bear a module's name. */
+function subjectOf(path: string): string {
+  if (path.startsWith("docs/")) return `modules/${basename(path, ".md").replaceAll("-", "_")}`;
+  return /^modules\/[^/]+(?=\/)/.exec(path)?.[0] ?? dirname(path.replace(/^test\//, ""));
+}

@@ -1,0 +1,66 @@
+/** Chooses the jobs that a command line asks for. */
+
+import type { Runtime } from "../../node/command/runtimes.ts";
+import type { Check, CheckGroup } from "./checks.ts";
+import type { Durations } from "./durations.ts";
+import { type Job, jobOfCheck, jobsOfFiles } from "./jobs.ts";
+import type { Options, Part } from "./options.ts";
+import { filesOf } from "./split.ts";
+
+/** Everything that could run. */
+export interface Catalogue {
+  readonly checks: readonly Check[];
+  readonly files: readonly string[];
+  readonly runtimes: readonly Runtime[];
+  readonly durations: Durations;
+}
+
+const CHECK_GROUPS: Readonly<Record<Part, readonly CheckGroup[]>> = {
+  check: ["lint", "tidy", "types"],
+  lint: ["lint"],
+  tidy: ["tidy"],
+  types: ["types"],
+  simulate: ["simulate"],
+  mutants: ["mutants"],
+  node: [],
+  deno: [],
+};
+
+/** Tasks named in `done` are left out. */
+export function selectJobs(
+  { checks, files, runtimes, durations }: Catalogue,
+  { gate, only, filters, budgetSeconds }: Pick<Options, "gate" | "only" | "filters" | "budgetSeconds">,
+  done: ReadonlySet<string> = new Set(),
+): Job[] {
+  const isWhole = only.length === 0;
+  const groups = only.flatMap((part) => CHECK_GROUPS[part]);
+  // The planted bugs would double the time of a whole long gate.
+  const isWholeLong = gate === "long" && isWhole && budgetSeconds === undefined;
+  const chosenChecks = checks
+    .filter((check) => !isWholeLong || check.group !== "mutants")
+    .filter((check) => (isWhole && filters.length === 0) || groups.includes(check.group))
+    .filter((check) => (gate === undefined || check.gate === gate) && !done.has(`check ${check.name}`));
+  const matching = files.filter((file) => filters.length === 0 || filters.some((filter) => file.includes(filter)));
+  const ofFiles = runtimes
+    .filter(({ name }) => isWhole || only.includes(name))
+    .flatMap((runtime) => {
+      // With Deno alone, it takes the place of Node.
+      const role = runtimes.length === 1 && isWhole ? "node" : runtime.name;
+      const chosen = gate === undefined ? matching : filesOf(gate, role, matching, durations);
+      const open = chosen.filter((file) => !done.has(`${runtime.name} ${file}`));
+      return jobsOfFiles(runtime, open, durations, gate);
+    });
+  return [...chosenChecks.map((check) => jobOfCheck(check, durations)), ...ofFiles];
+}
+
+export const namesOf = (jobs: readonly Job[]): string[] => jobs.flatMap(({ tasks }) => tasks.map(({ name }) => name));
+
+/** What a whole gate leaves to the next larger command. */
+export function describeRest(catalogue: Catalogue, { gate, budgetSeconds }: Options): string {
+  const namesIn = (of: Options["gate"]): string[] => namesOf(selectJobs(catalogue, { gate: of, only: [], filters: [], budgetSeconds }));
+  const gated = new Set([...namesIn("quick"), ...namesIn("long")]);
+  const rest = gate === "quick" ? namesIn("long") : namesIn(undefined).filter((name) => !gated.has(name));
+  const count = (kind: string): number => rest.filter((name) => name.startsWith(`${kind} `)).length;
+  const files = catalogue.runtimes.map(({ name }) => `${count(name)} of ${catalogue.files.length} test files on ${name}`);
+  return `left out, for \`npm run test:${gate === "quick" ? "long" : "all"}\`: ${files.join(", ")}, and ${count("check")} checks and pages`;
+}

@@ -1,0 +1,134 @@
+/** The quick gate and the long one, over the test files and checks that there are. */
+
+import { dirname } from "node:path";
+import t from "tap";
+import { manualPages } from "../../../scripts/docs/blocks.ts";
+import { listChecks } from "../../../scripts/gate/checks.ts";
+import { readDurations } from "../../../scripts/gate/durations.ts";
+import { findNpm } from "../../../scripts/gate/npm.ts";
+import { readTestOptions } from "../../../scripts/gate/options.ts";
+import { isRotated } from "../../../scripts/gate/schedule.ts";
+import { namesOf, selectJobs } from "../../../scripts/gate/select.ts";
+import { ALONE, ALSO_WITH_PEERS, filesOf, ON_DENO, QUICK_ON_DENO } from "../../../scripts/gate/split.ts";
+import { findTestFiles } from "../../../scripts/gate/test_files.ts";
+
+const all = findTestFiles();
+const durations = readDurations();
+const catalogue = { checks: listChecks(undefined), files: all, runtimes: [{ name: "node" }, { name: "deno" }], durations };
+
+const filesOn = (runtime) => ["quick", "long"].map((gate) => filesOf(gate, runtime, all, durations));
+const jobsFor = (args, given = catalogue, done = undefined) => selectJobs(given, readTestOptions(args), done);
+const foldersOf = (files) => new Set(files.map((file) => dirname(file)));
+
+t.test("filesOf: on Node the two gates run every file once, and one that needs a peer again", async (t) => {
+  t.strictSame(filesOn("node").flat().sort(), [...all, ...ALSO_WITH_PEERS].sort());
+});
+
+t.test("filesOf: on Deno they run every listed file once", async (t) => {
+  const isListed = (file) => ON_DENO.some((prefix) => file.startsWith(prefix));
+  t.strictSame(filesOn("deno").flat().filter(isListed).sort(), all.filter(isListed));
+});
+
+t.test("filesOf: on Node the quick gate runs a file of every folder", async (t) => {
+  t.strictSame(foldersOf(filesOn("node")[0]), foldersOf(all));
+});
+
+t.test("filesOf: on Deno the two gates run a file of every folder", async (t) => {
+  t.strictSame(foldersOf(filesOn("deno").flat()), foldersOf(all));
+});
+
+t.test("durations.tsv: each long file exists", async (t) => {
+  const long = [...durations].filter(([, { isLong }]) => isLong).map(([name]) => name);
+  t.strictSame(
+    long.filter((name) => !all.includes(name.replace("node ", ""))),
+    [],
+  );
+});
+
+t.test("split.ts: each prefix selects a file", async (t) => {
+  const unused = (prefixes, files) => prefixes.filter((prefix) => !files.some((file) => file.startsWith(prefix)));
+  t.strictSame(unused(ON_DENO, all), []);
+  t.strictSame(unused([...QUICK_ON_DENO, ...ALSO_WITH_PEERS, ...ALONE], filesOn("node")[0]), []);
+});
+
+t.test("listChecks: the quick gate has lint, house rules, types, seeds and a cluster of real processes", async (t) => {
+  const quick = listChecks(undefined).filter(({ gate }) => gate === "quick");
+  t.strictSame(new Set(quick.map(({ group }) => group)), new Set(["lint", "tidy", "types", "simulate"]));
+  t.ok(quick.some(({ args }) => args.some((word) => word.endsWith("chaos.ts"))));
+});
+
+t.test("selectJobs: --all has every check, and every file on both runtimes, once", async (t) => {
+  const files = all.flatMap((file) => [`node ${file}`, `deno ${file}`]);
+  t.strictSame(namesOf(jobsFor(["--all"])).sort(), [...catalogue.checks.map(({ name }) => `check ${name}`), ...files].sort());
+});
+
+t.test("selectJobs: tasks that are done are left out, also from a batch", async (t) => {
+  const names = namesOf(jobsFor(["--all"]));
+  const done = new Set(names.filter((_, index) => index % 2 === 0));
+  t.strictSame(namesOf(jobsFor(["--all"], catalogue, done)).sort(), names.filter((name) => !done.has(name)).sort());
+});
+
+t.test("selectJobs: a file without a recorded duration runs in the quick gate, in a process of its own", async (t) => {
+  const file = "test/ledger/new.test.ts";
+  const jobs = jobsFor([], { ...catalogue, files: [...all, file].sort() });
+  t.strictSame(namesOf(jobs.filter((job) => job.work.files?.includes(file))), [`node ${file}`]);
+});
+
+t.test("selectJobs: batches have neither long files nor peers", async (t) => {
+  const batches = jobsFor(["--all"]).filter(({ tasks }) => tasks.length > 1);
+  t.ok(batches.length > 0);
+  t.notOk(batches.some(({ hasPeers }) => hasPeers));
+  t.notOk(batches.some(({ work }) => work.files.some((file) => durations.get(`node ${file}`).isLong)));
+  t.notOk(
+    jobsFor([]).some(({ hasPeers }) => hasPeers),
+    "nothing in the quick gate has peers",
+  );
+});
+
+t.test("selectJobs: other durations, the same batches", async (t) => {
+  const slower = new Map([...durations].map(([name, duration]) => [name, { ...duration, seconds: 5 * duration.seconds }]));
+  const groupsOf = (jobs) => jobs.map((job) => namesOf([job]));
+  t.strictSame(groupsOf(jobsFor([], { ...catalogue, durations: slower })), groupsOf(jobsFor([])));
+});
+
+t.test("selectJobs: the slices of planted bugs rotate, and are no part of a whole long gate", async (t) => {
+  const slicesOf = (...args) => jobsFor(args).filter(({ work }) => work.check?.group === "mutants");
+  const slices = slicesOf("--long", "--budget", "60");
+  t.ok(slices.length > 1 && slices.every(isRotated));
+  t.strictSame(
+    slices.map(({ work }) => work.check.args.at(-1)),
+    slices.map((_, index) => `${index + 1}/${slices.length}`),
+  );
+  t.strictSame([slicesOf(), slicesOf("--long"), slicesOf("--only", "simulate"), slicesOf("--only", "mutants")], [[], [], [], slices]);
+});
+
+t.test("selectJobs: a filter takes files of both gates and no check; with Deno alone, it runs Node's files", async (t) => {
+  const files = all.filter((file) => file.includes("test/storage/"));
+  t.strictSame(namesOf(jobsFor(["--only", "node", "test/storage/"])).sort(), files.map((file) => `node ${file}`).sort());
+  const alone = namesOf(jobsFor([], { ...catalogue, checks: [], runtimes: [{ name: "deno" }] }));
+  t.strictSame(
+    alone.sort(),
+    filesOn("node")[0].map((file) => `deno ${file}`),
+  );
+});
+
+t.test(
+  "selectJobs: released tests and the package check never rotate, and pages do",
+  { skip: findNpm() === undefined && "no npm" },
+  async (t) => {
+    const jobs = jobsFor(["--long"]);
+    const [always, rotated] = [namesOf(jobs.filter((job) => !isRotated(job))), namesOf(jobs.filter(isRotated))];
+    t.ok(always.includes("check the package, installed and run"));
+    t.ok(always.includes("node test/released/upgrades.test.ts"));
+    t.notOk(rotated.some((name) => name.includes("test/released/")));
+    t.ok(manualPages().filter((page) => rotated.includes(`check the code blocks of ${page}`)).length > 30);
+  },
+);
+
+t.test("readTestOptions: flags that contradict each other are refused", async (t) => {
+  t.throws(() => readTestOptions(["--budget", "5"]), /needs --long/);
+  t.throws(() => readTestOptions(["--long", "--turn", "5"]), /needs --budget/);
+  t.throws(() => readTestOptions(["--long", "--all"]), /give one of them/);
+  t.throws(() => readTestOptions(["--record", "ledger"]), /takes nothing else/);
+  t.strictSame(readTestOptions(["--jobs", "4"]).workers, { count: 4, spare: 0 }, "--jobs is a limit");
+});
