@@ -16,6 +16,9 @@ import { createGasBudget } from "./offer_flow.ts";
 export const NEXT_BLOCKS = 8;
 /** M7: while nothing is deferred, the pools are surveyed after this many executions. */
 const SURVEY_EXECUTIONS = 4;
+/** M7: after this many executions without a deferred transaction, arrivals are left to the next survey. Classifying each would add about
+ *  a sixth to the replica's time for a transfer. */
+export const ALERT_EXECUTIONS = 256;
 /** M8: the deferred transactions may fill one part in this many of the pool before any is refused. */
 const DEFERRED_POOL_PARTS = 16;
 /** M8: every sender may have this many. */
@@ -37,6 +40,8 @@ interface Survey {
 export class Backlog {
   readonly #context: () => Context;
   #survey: Survey | undefined;
+  /** Executions since a transaction was last deferred. */
+  #calmCount = 0;
 
   constructor(context: () => Context) {
     this.#context = context;
@@ -49,8 +54,14 @@ export class Backlog {
     return { ...batches.total, deferred: survey?.deferred, ownDeferred: survey?.ownDeferred, peers: isObserver ? undefined : peers };
   }
 
+  /** Whether `noteArrival` does anything. */
+  get isAlert(): boolean {
+    return this.#calmCount < ALERT_EXECUTIONS;
+  }
+
   /** Call it for each transaction that has begun to wait. */
   noteArrival(pooled: Pooled, { isOwn }: { readonly isOwn: boolean }): void {
+    if (!this.isAlert) return;
     const survey = this.#survey ?? this.#begin();
     this.#classify(survey, pooled, isOwn);
     // Without executions, evictions and arrivals would grow the survey for ever.
@@ -60,6 +71,7 @@ export class Backlog {
   /** Call it after execution, when the pools have lost what was executed. */
   noteExecuted(): void {
     const survey = this.#survey;
+    this.#calmCount++;
     if (survey === undefined || survey.deferred.count > 0 || ++survey.executionCount >= SURVEY_EXECUTIONS) this.#walk();
   }
 
@@ -114,6 +126,7 @@ export class Backlog {
     if (!survey.solvency.isDeferred(sender) && this.#isTaken(survey, isRow ? rows.copyOf(pooled) : pooled)) return;
     const bytes = isRow ? rows.lengthOf(pooled) : pooled.bytes.length;
     survey.deferredBySender.set(sender, (survey.deferredBySender.get(sender) ?? 0) + 1);
+    this.#calmCount = 0;
     add(survey.deferred, bytes);
     if (isOwn) add(survey.ownDeferred, bytes);
     if (!isRow) return;

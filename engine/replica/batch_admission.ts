@@ -44,7 +44,7 @@ export function acceptBatch(context: Context, input: BatchInput): void {
 function addRows(context: Context, author: BatchAuthor, input: BatchInput): readonly number[] {
   const { rows } = context.batches;
   const left = context.batches.add(author, offerOf(context, input), context.nowMs);
-  if (!rows.hasSenders) return left;
+  if (!rows.hasSenders || !context.backlog.isAlert) return left;
   const isLeft = new Set(left);
   for (const position of input.transactions.keys()) {
     const row = rows.rowAt(input.hashes, position);

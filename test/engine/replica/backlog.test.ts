@@ -2,7 +2,7 @@
 
 import t from "tap";
 import { hashEach, hashTransaction } from "../../../crypto/hashes.ts";
-import { NEXT_BLOCKS } from "../../../engine/replica/backlog.ts";
+import { ALERT_EXECUTIONS, NEXT_BLOCKS } from "../../../engine/replica/backlog.ts";
 import { BLOCK_GAS_MAX } from "../../../types/fees/prices.ts";
 import { createBuiltCluster } from "../../support/built_cluster.ts";
 import { TEST_CONFIG } from "../../support/cluster.ts";
@@ -72,6 +72,26 @@ t.test("M7: a validator's deferred rows do not count among its batches, and all 
   cluster.run({ forMs: 2_000, until: () => node.replica.waiting.count <= 5 });
   t.equal(node.replica.waiting.deferred.count, node.replica.waiting.count - 1, "after each execution one more is ready");
   t.ok(cluster.run({ forMs: 2_000, until: () => transactions.map(hashTransaction).every(isFinal) }));
+});
+
+t.test("M7: on a calm chain a first burst is found within four executions, and the next one on arrival", async (t) => {
+  const bench = clusterOf({ consensus: { ...TEST_CONFIG.consensus, heartbeatMs: 1 } });
+  const { cluster, node, squat, submitAll } = bench;
+  const runBlocks = (count) => {
+    const height = node.replica.status.executedHeight + count;
+    cluster.run({ forMs: 60_000, until: () => node.replica.status.executedHeight >= height });
+  };
+  runBlocks(ALERT_EXECUTIONS + 8);
+  submitAll(times(40, (nonce) => squat(1, nonce)));
+  cluster.run({ forMs: 0 });
+  t.equal(node.replica.waiting.deferred.count, 0);
+  runBlocks(5);
+  t.equal(node.replica.waiting.deferred.count, node.replica.waiting.count - 1);
+  const counts = countsAfter(
+    bench,
+    times(20, (nonce) => squat(2, nonce)),
+  );
+  t.equal(counts.deferred, counts.count - 2);
 });
 
 t.test("M7: a payment that spends what a pending one brings is admitted, and succeeds", async (t) => {
