@@ -201,7 +201,7 @@ const BUGS: readonly Omit<Mutant, "class">[] = [
   },
   {
     name: "successor-modules-see-old-chain-id",
-    rule: "UP8",
+    rule: "E16",
     file: "ledger/modules/module_instance.ts",
     find: "chainId: state.meta.chainId,",
     replace: "chainId: firstChainId(state),",

@@ -106,7 +106,7 @@ t.test("bad input is named, and nothing is sent", async (t) => {
 
 t.test("CL14: a module that is not active, another declaration and another chain are refused before anything is signed", async (t) => {
   const options = { ...PATIENT, urls: [node.rpcUrl], account: alice };
-  const inactive = { reason: "moduleInactive", advice: /"names" is not active on this chain \(active: shop\)/ };
+  const inactive = { reason: "moduleInactive", advice: /"names" is not active on this chain \(active: revision, shop\)/ };
   const elsewhere = createClient(options).use({ ...names, id: 9 });
   t.match(await elsewhere.names.release({ name: "ada" }), { type: "notSent", ...inactive });
   t.match(await elsewhere.names.entries.get({ name: "ada" }), inactive);

@@ -28,7 +28,7 @@ const OFFER = ["offer", "--item", "tea", "--price", "12", `--note=${NOTE}`, "--c
 
 t.test("module: lists the modules, and derives help from the declaration", async (t) => {
   const listed = { name: "shop", version: 1, operations: ["offer", "give"], tables: ["offers", "gifts"], queries: ["total"] };
-  t.hasStrict((await online("module", "list")).json, { modules: [listed], plan: null });
+  t.hasStrict((await online("module", "list")).json, { modules: [{ name: "revision" }, listed], plan: null });
   t.match(await shop(), { code: 0, stdout: /offer \[options\].*offers \[options\].*total.*events.*taken: Offer another item\./s });
   t.match(await shop("give", "--help"), { code: 0, stdout: /--to <account>.*--tag <bytes>\s+at most 4 bytes in hex.*--no-wrap <bool>/s });
   t.match(await runSealstone("module", "--help"), { code: 0, stdout: /module list/ }, "without a node");
@@ -63,7 +63,7 @@ t.test("CL14: module: with --chain it signs only by a declaration that a proof c
     const response = await honest(url, init);
     if (!String(url).endsWith("/v1/modules")) return response;
     const list = await response.json();
-    const [active] = list.modules;
+    const active = list.modules.at(-1);
     active.declaration.operations.reverse();
     active.declarationHash = declarationHashOf(declarationFromJson(active.declaration).api);
     return Response.json(list);
@@ -129,7 +129,7 @@ t.test("upgrade: a plan is pending, is cancelled, and a later one replaces the m
   t.equal((await submit(await signed("cancel", { modules: [] }))).code, 0);
   const { height } = (await online("upgrade", "show")).json;
   t.equal((await submit(await signed("soon", { height: height + 60 }))).code, 0);
-  await until("version 2 runs", async () => (await online("upgrade", "show")).json.active[0].version === 2);
+  await until("version 2 runs", async () => (await online("upgrade", "show")).json.active.at(-1).version === 2);
   t.match((await online("upgrade", "show")).json, { pending: null, lastPlan: { name: "soon", isApplied: true } });
   t.match((await shop("offers", "--item", "tea", "--prove")).json, { value: { price: "12" } }, "the routes of version 2 respond");
   t.match(await shop("retract", "--item", "tea", ...PAYER), { code: 0 });
