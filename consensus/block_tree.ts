@@ -15,8 +15,8 @@ export const BLOCKS_MAX = 4_096;
 /** Orphans that no certificate names. */
 export const ORPHANS_MAX = 64;
 
-/** waiting: not yet asked for (orphan). asked: the replica gathers and checks. */
-export type BodyState = "waiting" | "asked" | "valid" | "invalid";
+/** waiting: not yet asked for (orphan). asked: the replica gathers and checks. refused: it gets no vote, but is executed if it is final. */
+export type BodyState = "waiting" | "asked" | "valid" | "invalid" | "refused";
 
 /** The root or a connected block, as needed to validate its children. */
 export interface ParentFacts {

@@ -8,6 +8,7 @@ import { INLINE_TIMEOUT_CERTIFICATES_MAX, SIGNERS_BYTES } from "../types/limits.
 import type { BlsSuite, VerifyEd25519 } from "../types/suites.ts";
 import { isParentKind, provesFinality } from "../types/votes/fast_finality.ts";
 import { ballotSigningBytes, type SigningDomain } from "../types/votes/signing.ts";
+import { isRejection, isSkip, skipBallot } from "../types/votes/skip.ts";
 import { isQuorum, Signers, type ValidatorSetContext, weightOfSigners } from "../types/votes/validator_set.ts";
 import type { Certificate } from "../types/votes/vote.ts";
 import { type EpochStart, GENESIS_START } from "./epoch_start.ts";
@@ -34,12 +35,25 @@ export function isFinalityProven(certificate: Certificate, context: CertificateC
 export function isCertificateWellFormed(certificate: Certificate, { domain, validators }: CertificateContext): boolean {
   const { ballot, signers } = certificate;
   if (ballot.epoch !== domain.epoch || ballot.view === View.ZERO || signers.length !== SIGNERS_BYTES) return false;
+  // FF17: skips in the form of a KC would end the view and leave it with neither a parent nor a TC.
+  if (isSkip(ballot) || isRejection(ballot)) return false;
   if (!Signers.areWithin(signers, validators.set.validators.length)) return false;
   return isQuorum(weightOfSigners(validators.set, signers), validators.totalWeight);
 }
 
-/** One aggregate verification over the ballot's signing bytes. */
-export function isCertificateSigned(certificate: Certificate, { domain, validators, bls }: CertificateContext): boolean {
+/** One aggregate verification over the ballot's signing bytes, and for a TC that fails it a second one. */
+export function isCertificateSigned(certificate: Certificate, context: CertificateContext): boolean {
+  return isAggregateOfBallot(certificate, context) || isMadeOfSkips(certificate, context);
+}
+
+/** FF17: a TC whose signature aggregates skips. It has the form of any TC, so that blocks and records keep their formats. */
+export function isMadeOfSkips(certificate: Certificate, context: CertificateContext): boolean {
+  const { ballot } = certificate;
+  if (ballot.kind !== "timeout") return false;
+  return isAggregateOfBallot({ ...certificate, ballot: skipBallot(ballot) }, context);
+}
+
+function isAggregateOfBallot(certificate: Certificate, { domain, validators, bls }: CertificateContext): boolean {
   const publicKeys: Uint8Array[] = [];
   for (const index of Signers.indices(certificate.signers)) {
     const validator = validators.set.validators[index];

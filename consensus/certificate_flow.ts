@@ -5,7 +5,8 @@
 import { View } from "../types/ids.ts";
 import type { Sender } from "../types/sender.ts";
 import { isParentKind } from "../types/votes/fast_finality.ts";
-import type { Ballot, Certificate } from "../types/votes/vote.ts";
+import { isSkip } from "../types/votes/skip.ts";
+import { type Ballot, type Certificate, timeoutBallot } from "../types/votes/vote.ts";
 import { isCertificateSigned, isCertificateValid, isCertificateWellFormed } from "./certificate_check.ts";
 import { blame, emit, enterView, finalViewOf, type Machine, penalize, wantBlock } from "./machine.ts";
 import { isForeignIn, noteOwnSignature, noteSigners } from "./own_signatures.ts";
@@ -56,7 +57,9 @@ function isUseless(machine: Machine, ballot: Ballot, isAsked: boolean): boolean 
 
 /** R3, R11: aggregates the votes for a ballot, and blames wrong signatures. Returns false if the valid ones are no quorum. */
 export function certifyVotes(machine: Machine, ballot: Ballot): boolean {
-  const { certificate, bad } = machine.votes.certify(ballot);
+  const { certificate: made, bad } = machine.votes.certify(ballot);
+  // FF17: a quorum of skips is the TC of its view.
+  const certificate = made !== undefined && isSkip(ballot) ? { ...made, ballot: timeoutBallot(ballot.epoch, ballot.view) } : made;
   for (const wrong of bad) blame(machine, wrong);
   // Wrong signatures may leave of an FC only the QC that we hold.
   if (certificate !== undefined && machine.certificates.compare(certificate) === "new") acceptCertificate(machine, certificate);

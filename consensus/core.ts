@@ -13,10 +13,11 @@ import { isCheckPostponed, proveAll, proveHeight } from "./link_finality.ts";
 import { armTimer, bestParentOf, canSign, emit, leaderUnder, type Machine, restartViewTimers, unfinalHeightsOf } from "./machine.ts";
 import { resumeSigning } from "./own_signatures.ts";
 import { aheadByMs } from "./proposal_check.ts";
-import { onAncestors, onBodyChecked, onFetchedBlock, onProposal, onVotedBlock } from "./proposal_flow.ts";
+import { onAncestors, onBodyChecked, onBodyRefused, onFetchedBlock, onProposal, onVotedBlock } from "./proposal_flow.ts";
 import { createMachine, start } from "./recovery.ts";
 import { askWhenDue, isAnythingPending, repeatAll } from "./resend.ts";
 import { castCommitVotes, castTimeout, castVoteForProposal, lookAgainMs, onBuilt, startBuild } from "./signing.ts";
+import { castSkip } from "./skip_flow.ts";
 import { statusOf } from "./status.ts";
 import { onVote } from "./vote_flow.ts";
 
@@ -85,6 +86,8 @@ function accept(machine: Machine, input: ConsensusInput): void {
       return onAncestors(machine, input.proposals);
     case "bodyChecked":
       return onBodyChecked(machine, input);
+    case "bodyRefused":
+      return onBodyRefused(machine, input.blockHash);
     case "work":
       return machine.pacemaker.setWork(input.isAvailable, machine.nowMs);
     case "built":
@@ -138,6 +141,7 @@ function decide(machine: Machine): void {
   if (isBeforeGenesis(machine)) return;
   if (machine.shouldTimeOut) castTimeout(machine);
   const keepableAtMs = castKeeps(machine);
+  castSkip(machine);
   const votableAtMs = castVoteForProposal(machine);
   const dueAtMs = startBuild(machine);
   for (const atMs of [keepableAtMs, votableAtMs, dueAtMs]) if (atMs !== undefined) armTimer(machine, "propose", atMs);

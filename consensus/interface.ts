@@ -37,6 +37,8 @@ export type ConsensusInput =
   | { readonly type: "votedBlock"; readonly from: Sender; readonly proposal: Proposal }
   /** The replica's verdict on a body it was asked to check with `checkBody`: held, well-formed, root correct. */
   | { readonly type: "bodyChecked"; readonly blockHash: BlockHash; readonly isValid: boolean }
+  /** The body gets no vote of ours, but we follow if others certify it (FE13). */
+  | { readonly type: "bodyRefused"; readonly blockHash: BlockHash }
   /** SP14: somebody needs a checked CC for this final height now. Left out: for all final blocks. */
   | { readonly type: "prove"; readonly height?: Height }
   /** Is there anything to order? The pacemaker proposes at once, or waits for the heartbeat. */
@@ -194,6 +196,8 @@ export interface AwaitedVotes {
   readonly kind: VoteKind;
   readonly view: View;
   readonly from: readonly ValidatorIndex[];
+  /** FF16: who rejects the view's fast block. Left out while nobody does. */
+  readonly rejecters?: readonly ValidatorIndex[];
 }
 
 /** What this node has measured of a validator as leader. */

@@ -64,20 +64,30 @@ function keepIfValid(
   keeping.isOwnBeaten ||= persistBeatenProof(machine);
   const { blockHash } = block;
   if (!validateKeep(signingState(machine, machine.view), { blockHash, isOwnBeaten: keeping.isOwnBeaten }).ok) return undefined;
-  const ballot: Ballot = { ...voted, kind: "keep" };
-  keeping.kept.set(blockHash, ballot);
-  cast(machine, ballot);
+  castKeep(machine, keeping, { ...voted, kind: "keep" });
   return undefined;
 }
 
-/** FF5: returns false unless verified signatures beat the block of our fast vote. */
-function persistBeatenProof(machine: Machine): boolean {
-  const ballot = fastVoteOf(machine.records.get(machine.view));
-  if (ballot === undefined) return false;
+/** Signs a keep, and repeats it while we are stuck (FF7). */
+export function castKeep(machine: Machine, keeping: Keeping, ballot: Ballot): void {
+  keeping.kept.set(ballot.blockHash, ballot);
+  cast(machine, ballot);
+}
+
+/** FF5: one verified ballot of each validator that is against the block of this fast vote. */
+export function opponentsOf(machine: Machine, ballot: Ballot): ReadonlyMap<ValidatorIndex, SignedVote> {
   const against = new Map<ValidatorIndex, SignedVote>();
   for (const slot of machine.votes.slotsIn(ballot.view)) {
     if (isAgainst(slot.vote.ballot, ballot) && confirmSlot(machine, slot)) against.set(slot.vote.validator, slot.vote);
   }
+  return against;
+}
+
+/** FF5: returns false unless verified signatures beat the block of our fast vote. */
+export function persistBeatenProof(machine: Machine): boolean {
+  const ballot = fastVoteOf(machine.records.get(machine.view));
+  if (ballot === undefined) return false;
+  const against = opponentsOf(machine, ballot);
   const proof: BeatenProof = { ballot, votes: [...against.values()], headers: twoHeadersOf(machine, ballot.blockHash) };
   if (!hasWeightToBeat(proof, machine.options.validators)) return false;
   // The tree also holds blocks whose signature was never checked, because a certificate named them.

@@ -7,8 +7,10 @@
 import type { BlockHash, ValidatorIndex } from "../types/ids.ts";
 import { View } from "../types/ids.ts";
 import type { SigningStop } from "../types/votes/signing_stop.ts";
+import { skipBallot } from "../types/votes/skip.ts";
 import { isQuorum, Signers } from "../types/votes/validator_set.ts";
 import type { Ballot, Certificate } from "../types/votes/vote.ts";
+import { type CertificateContext, isMadeOfSkips } from "./certificate_check.ts";
 import { emit, finalViewOf, type Machine, weightOf } from "./machine.ts";
 import type { Records } from "./records.ts";
 
@@ -24,19 +26,27 @@ export function noteOwnProposal(machine: Machine, { view, blockHash }: { readonl
 }
 
 /** Would this certificate, if it is valid, show a signature of ours that our records lack? */
-export function isForeignIn(machine: Machine, { ballot, signers }: Certificate): boolean {
-  const { self, records } = machine;
-  return self !== undefined && Signers.has(signers, self) && lacks(records, finalViewOf(machine), ballot);
+export function isForeignIn(machine: Machine, certificate: Certificate): boolean {
+  const { self, records, options } = machine;
+  const { ballot, signers } = certificate;
+  const isLacking = self !== undefined && Signers.has(signers, self) && lacks(records, finalViewOf(machine), ballot);
+  return isLacking && !isOwnSkip(certificate, { records, options });
 }
 
 /** The same check on stored certificates, before the machine exists: they may carry signatures of ours that the records lack. */
 export function foreignAmong(
   certificates: readonly Certificate[],
-  own: { readonly self: ValidatorIndex | undefined; readonly records: Records; readonly finalView: View },
+  own: {
+    readonly self: ValidatorIndex | undefined;
+    readonly records: Records;
+    readonly finalView: View;
+    readonly options: CertificateContext;
+  },
 ): SigningStop | undefined {
   const { self, records, finalView } = own;
   if (self === undefined) return undefined;
-  const foreign = certificates.find(({ ballot, signers }) => Signers.has(signers, self) && lacks(records, finalView, ballot));
+  const lacking = certificates.filter(({ ballot, signers }) => Signers.has(signers, self) && lacks(records, finalView, ballot));
+  const foreign = lacking.find((certificate) => !isOwnSkip(certificate, own));
   if (foreign === undefined) return undefined;
   const { kind, view } = foreign.ballot;
   return { kind, view };
@@ -44,6 +54,14 @@ export function foreignAmong(
 
 /** At or below the last final view records are gone, and nothing is signed there any more (R9). */
 const lacks = (records: Records, finalView: View, ballot: Ballot): boolean => ballot.view > finalView && !records.hasSigned(ballot);
+
+/** FF17: after a fast vote, our signature in a TC is foreign unless that TC is made of skips. */
+function isOwnSkip(
+  certificate: Certificate,
+  { records, options }: { readonly records: Records; readonly options: CertificateContext },
+): boolean {
+  return records.hasSigned(skipBallot(certificate.ballot)) && isMadeOfSkips(certificate, options);
+}
 
 function stopSigning(machine: Machine, { kind, view }: SigningStop): void {
   if (machine.self === undefined || machine.options.harness?.isKeyShared === true) return;

@@ -124,6 +124,12 @@ export function onBodyChecked(machine: Machine, verdict: { readonly blockHash: B
   if (isFromProposer(block.from, block.proposal.header)) penalize(machine, block.from, "invalidBlock");
 }
 
+/** FF16: like an invalid body, a refused one is a reason to reject its block. */
+export function onBodyRefused({ tree }: Machine, blockHash: BlockHash): void {
+  const block = tree.get(blockHash);
+  if (block?.body === "asked") block.body = "refused";
+}
+
 /** Adds a block whose header is signed or certified, connects what can be connected and asks for the missing parent. */
 export function insertBlock(machine: Machine, arrived: Arrived): void {
   const { header } = arrived.proposal;

@@ -42,7 +42,7 @@ export function createMachine(options: ConsensusOptions): Machine {
   const lastSigned = new Map<ValidatorIndex, Certificate>();
   for (const certificate of held) noteSigners(lastSigned, certificate);
   const isKeyShared = options.harness?.isKeyShared === true;
-  const foreign = isKeyShared ? undefined : foreignAmong(held, { self, records, finalView: finalHead.view });
+  const foreign = isKeyShared ? undefined : foreignAmong(held, { self, records, finalView: finalHead.view, options });
   return {
     options,
     epoch: domain.epoch,
@@ -114,7 +114,8 @@ export function start(machine: Machine): void {
   castAgain(machine);
 }
 
-/** A block that we voted for was stored as valid before the vote; others are checked again. */
+/** A block that we voted for was stored as valid before the vote; others are checked again. FF16: so is the block of our fast vote in
+ *  the current view, since the software may have been corrected. */
 function recoverBlocks(machine: Machine): void {
   const from = { type: "self" } as const;
   const proposals = [...machine.options.recovered.proposals];
@@ -126,7 +127,8 @@ function recoverBlocks(machine: Machine): void {
     if (parentCertificate !== undefined) absorbCertificate(machine, parentCertificate, { from, isAsked: true });
     for (const certificate of timeoutCertificates) absorbCertificate(machine, certificate, { from, isAsked: true });
     const record = machine.records.get(header.view);
-    const isKnownValid = record.votedHash === blockHash || record.committedHash === blockHash;
+    const isInDoubt = record.isVoteFast === true && header.view === machine.view;
+    const isKnownValid = !isInDoubt && (record.votedHash === blockHash || record.committedHash === blockHash);
     // Blocks from catch-up may carry any signature; only verified ones are reported to others.
     const isRemembered = header.view > machine.view - SEEN_VIEWS_MAX && machine.seen.get(header.view, header.proposer) === undefined;
     if (isRemembered && isHeaderSigned(proposal, machine.options)) {

@@ -5,6 +5,7 @@ import { FUTURE_VIEWS_MAX } from "../types/limits.ts";
 import type { AwaitedVotes, ConsensusStatus } from "./interface.ts";
 import { leaderOfView, type Machine } from "./machine.ts";
 import { candidateOf, earlyTimeOf } from "./signing.ts";
+import { rejectersOf } from "./skip_flow.ts";
 
 export function statusOf(machine: Machine): ConsensusStatus {
   const { certificates, pacemaker } = machine;
@@ -47,7 +48,9 @@ function awaitedVotes(machine: Machine, first: ConsensusStatus["waitingFor"]): A
   const view = isBetween ? certifiedView : machine.view;
   const kind = isBetween ? "commit" : awaitedKindOf(machine);
   const all = machine.options.validators.set.validators.map((_, index) => ValidatorIndex.of(index));
-  return { kind, view, from: all.filter((validator) => machine.votes.slot(kind, view, validator) !== undefined) };
+  const from = all.filter((validator) => machine.votes.slot(kind, view, validator) !== undefined);
+  const rejecters = first === "timeouts" ? rejectersOf(machine) : [];
+  return { kind, view, from, ...(rejecters.length > 0 && { rejecters }) };
 }
 
 function awaitedKindOf({ records, view, keeping }: Machine): AwaitedVotes["kind"] {

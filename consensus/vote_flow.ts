@@ -7,6 +7,7 @@ import { Height, type ValidatorIndex, ZERO_HASH } from "../types/ids.ts";
 import { FUTURE_VIEWS_MAX } from "../types/limits.ts";
 import type { Sender } from "../types/sender.ts";
 import { isFastKind } from "../types/votes/fast_finality.ts";
+import { isRejection, isSkip, namesBlock, rejectionBallot, skipBallot } from "../types/votes/skip.ts";
 import { Signers } from "../types/votes/validator_set.ts";
 import { type Ballot, type SignedVote, VOTE_KINDS } from "../types/votes/vote.ts";
 import { certifyVotes } from "./certificate_flow.ts";
@@ -18,13 +19,14 @@ import type { Slot } from "./vote_collector.ts";
 export function onVote(machine: Machine, from: Sender, vote: SignedVote): void {
   const { ballot, validator } = vote;
   if (ballot.epoch !== machine.epoch || !isBallotShaped(ballot)) return;
+  if (!isReservedKeepShaped(vote)) return;
   if (validator >= machine.options.validators.set.validators.length) return penalize(machine, from, "malformedMessage");
   if (ballot.view < finalViewOf(machine) || ballot.view > machine.view + FUTURE_VIEWS_MAX) return;
   if (isViewOver(machine, ballot.view)) return;
   if (validator === machine.self && from.type !== "self") return void onOwnVote(machine, from, vote);
   if (isDirect(from, vote)) helpLaggard(machine, vote);
   // FF12: otherwise a validator could fill our memory with keeps.
-  if (ballot.kind === "keep" && !hasFastVote(machine, ballot)) return holdEarlyKeep(machine, from, vote);
+  if (ballot.kind === "keep" && namesBlock(ballot) && !hasFastVote(machine, ballot)) return holdEarlyKeep(machine, from, vote);
   countVote(machine, from, vote);
   if (ballot.kind === "fastVote") countEarlyKeeps(machine, ballot);
 }
@@ -36,6 +38,7 @@ function countVote(machine: Machine, from: Sender, vote: SignedVote): void {
   machine.lastVoteViews.set(validator, ballot.view);
   considerLeadersTimeout(machine, vote);
   if (isCertificateHeld(machine, ballot) || !machine.votes.hasQuorum(ballot)) return;
+  if (isRejection(ballot)) return;
   if (ballot.kind === "fastVote" && !addsCertificate(machine, ballot)) return;
   if (!postponeCheck(machine, ballot)) certifyVotes(machine, ballot);
 }
@@ -140,6 +143,7 @@ function isEvidence({ options }: Machine, first: SignedVote, second: SignedVote)
 function isCertificateHeld(machine: Machine, ballot: Ballot): boolean {
   if (ballot.view <= finalViewOf(machine)) return true;
   const { kind, view, blockHash } = ballot;
+  if (isSkip(ballot)) return machine.certificates.of("timeout", view) !== undefined;
   if (kind === "keep") return machine.certificates.ofBlock(view, blockHash) !== undefined;
   return machine.certificates.of(kind === "fastVote" ? "commit" : kind, view)?.ballot.blockHash === blockHash;
 }
@@ -152,6 +156,12 @@ function isDirect(from: Sender, vote: SignedVote): boolean {
 function isBallotShaped(ballot: Ballot): boolean {
   const namesNothing = ballot.blockHash === ZERO_HASH && ballot.height === Height.ZERO;
   return (ballot.kind === "timeout") === namesNothing && ballot.view > 0;
+}
+
+/** FF12: a validator has one rejection and one skip in a view. */
+function isReservedKeepShaped({ ballot, validator }: SignedVote): boolean {
+  if (isRejection(ballot)) return ballot.height === rejectionBallot(ballot, validator).height;
+  return !isSkip(ballot) || ballot.height === skipBallot(ballot).height;
 }
 
 /** Handles a vote with our key from the network: an echo, or another process has our key (failure 10). We never accuse ourselves. Returns

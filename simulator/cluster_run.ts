@@ -4,6 +4,7 @@ import { createCheckers } from "./checks/all.ts";
 import type { Checker, Violation } from "./checks/checker.ts";
 import { createDispatcher } from "./checks/dispatcher.ts";
 import { isQuorumOf } from "./checks/quorum.ts";
+import { exceptWrongResults } from "./checks/wrong_results.ts";
 import { type BuilderDesk, createBuilderDesk } from "./cluster/builder_desk.ts";
 import type { ByzantineAct } from "./cluster/byzantine_nodes.ts";
 import { createSimulatedCluster, type SimulatedCluster } from "./cluster/cluster.ts";
@@ -108,7 +109,9 @@ export class ClusterRun {
     const keygen = followsKeygen(scenario, modules) ? world.createKeygen(undefined) : undefined;
     this.#checkers = [
       ...createCheckers({ cluster: checked, scenario }),
-      ...createAuditor({ cluster: checked, scenario, genesis, chainId, modules, truths, keygen, tally: options.tally }),
+      ...createAuditor({ cluster: checked, scenario, genesis, chainId, modules, truths, keygen, tally: options.tally }).map((checker) =>
+        exceptWrongResults(checker, scenario),
+      ),
     ];
     const dispatch = createDispatcher(this.#checkers, {
       validators: count,

@@ -14,6 +14,10 @@ export const LATEST_REVISION = 1;
 
 /** By name, for example `rowDeposits: { revision: 1, without: "Anybody can fill a table for the price of its fees." }`. */
 export const CHANGES = {
+  skipsWithoutAll: {
+    revision: 1,
+    without: "With fast finality, a chain that a software bug has halted goes on only when every validator runs again.",
+  },
   ordinaryRuns: {
     revision: 1,
     without: "With fast finality, one validator can prevent every commit certificate, which stops bridges and older SDKs.",

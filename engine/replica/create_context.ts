@@ -203,7 +203,7 @@ function sealingOf(options: ReplicaOptions): Sealing | undefined {
   return createSealing({ ...options, ...options.sealing, shares, executed, head: consensus.finalHead.blockHash });
 }
 
-/** Loads stored unfinalized blocks. Those that we voted for are not validated again, but validating their children needs them. */
+/** Loads stored unfinalized blocks. Most that we voted for are not validated again, but validating their children needs them. */
 function holdPending(
   { parse, bodies, sealing, builders }: Pick<Context, "parse" | "sealing" | "builders"> & Pick<Blocks, "bodies">,
   { pendingBlocks }: RecoveredReplica,

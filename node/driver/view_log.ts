@@ -4,6 +4,7 @@
 import type { FinalizedBlock, ReplicaInput } from "../../engine/replica/interface.ts";
 import { createBoundedMap } from "../../types/collections/bounded_map.ts";
 import type { BlockHash, Height, Moment, ValidatorIndex, View } from "../../types/ids.ts";
+import { namesBlock } from "../../types/votes/skip.ts";
 import { Signers } from "../../types/votes/validator_set.ts";
 import type { Certificate, SignedVote, VoteKind } from "../../types/votes/vote.ts";
 
@@ -141,7 +142,10 @@ export function createViewLog(): ViewLog {
   };
 }
 
-function noteVote(record: ViewRecord, { ballot: { kind, blockHash }, validator }: SignedVote, nowMs: number): void {
+function noteVote(record: ViewRecord, { ballot, validator }: SignedVote, nowMs: number): void {
+  const { blockHash } = ballot;
+  // FF16, FF17: a rejection or skip keeps no block.
+  const kind = namesBlock(ballot) ? ballot.kind : "timeout";
   if (record.arrivals[kind].has(validator)) return;
   record.arrivals[kind].set(validator, nowMs);
   if (kind === "fastVote" || kind === "keep") fastRecordOf(record).blocks[kind][validator] = blockHash;

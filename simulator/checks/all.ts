@@ -54,6 +54,7 @@ import { createSets, holdersOf } from "./sets.ts";
 import { createShareDisciplineChecker } from "./share_discipline.ts";
 import { createShownCertificates } from "./shown_certificates.ts";
 import { createSignedOnceChecker } from "./signed_once.ts";
+import { createSkipsChecker } from "./skips.ts";
 import { createStallChecker } from "./stall.ts";
 import { createStateRootsChecker } from "./state_roots.ts";
 import { createStateSyncChecker } from "./state_synced.ts";
@@ -61,6 +62,7 @@ import { createSuspects } from "./suspects.ts";
 import { createUrgentChecker } from "./urgent.ts";
 import { createValidityChecker } from "./validity.ts";
 import { createVoteSubjectsChecker } from "./vote_subjects.ts";
+import { exceptDisputedBlocks, exceptWrongResults } from "./wrong_results.ts";
 
 /** Fresh checkers for one run of the simulator. */
 export function createCheckers({
@@ -188,7 +190,7 @@ export function createConsensusCheckers({
     createRecordedFirstChecker(cluster),
     createSignedOnceChecker(cluster),
     createBeatenProofsChecker(cluster),
-    createNoHonestAccusedChecker(cluster),
+    exceptDisputedBlocks(createNoHonestAccusedChecker(cluster), scenario),
     createVoteSubjectsChecker(cluster, { chain, genesisTimeMs }),
     createOneCertificateChecker(shown),
     createCertificateSignersChecker(cluster, shown),
@@ -207,8 +209,9 @@ export function createConsensusCheckers({
     createEvidenceKeptChecker(cluster),
     createTurnsChecker(cluster, chain),
     createValidityChecker(cluster, { chain, application, protocol }),
-    createStateRootsChecker(cluster, chain),
-    ...(isWholeChain ? [createOneVerdictChecker(cluster)] : []),
+    exceptWrongResults(createStateRootsChecker(cluster, chain), scenario),
+    ...(isWholeChain ? [exceptWrongResults(createOneVerdictChecker(cluster), scenario)] : []),
+    createSkipsChecker(cluster),
     createNoProgressWithoutQuorumChecker(cluster),
     ...(isWholeChain ? [createBidsChecker(cluster, { takesBuilders: scenario.builders !== undefined })] : []),
     createBoundsChecker(cluster, scenario),

@@ -6,6 +6,7 @@
 import { hashHeader } from "../../crypto/hashes.ts";
 import type { Durable } from "../../engine/replica/interface.ts";
 import type { BlockHeader } from "../../types/blocks/block.ts";
+import { namesBlock } from "../../types/votes/skip.ts";
 import type { Ballot } from "../../types/votes/vote.ts";
 import { areEvidence, isGivingUp, isVote } from "../trace/ballot_kinds.ts";
 import type { Fact } from "../trace/facts.ts";
@@ -88,7 +89,8 @@ export function createAttributionChecker(
   }
 
   function gather(fact: Fact): void {
-    if (fact.type === "signedVote") note(fact.validator, fact.vote.ballot);
+    if (fact.type === "signedVote" && (fact.vote.ballot.kind !== "keep" || namesBlock(fact.vote.ballot)))
+      note(fact.validator, fact.vote.ballot);
     if (fact.type === "saved" && honest.has(fact.validator)) noteSaved(fact.durable);
     for (const { certificate, fault, isFinality } of shown.read(fact)) {
       if (fault !== undefined) continue;

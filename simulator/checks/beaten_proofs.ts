@@ -4,6 +4,7 @@
 import { hashHeader } from "../../crypto/hashes.ts";
 import type { BeatenProof } from "../../types/votes/beaten_proof.ts";
 import { ballotSigningBytes, proposalSigningBytes } from "../../types/votes/signing.ts";
+import { namesBlock } from "../../types/votes/skip.ts";
 import type { Ballot } from "../../types/votes/vote.ts";
 import type { FactOf } from "../trace/facts.ts";
 import { RecentMap } from "../trace/recent_map.ts";
@@ -48,7 +49,7 @@ export function createBeatenProofsChecker(cluster: CheckedCluster): Checker {
     observe(fact) {
       if (!("validator" in fact) || !cluster.honest.has(fact.validator)) return undefined;
       if (fact.type === "saved") return onSaved(fact);
-      return fact.type === "signedVote" && fact.vote.ballot.kind === "keep" ? onKeep(fact) : undefined;
+      return fact.type === "signedVote" && fact.vote.ballot.kind === "keep" && namesBlock(fact.vote.ballot) ? onKeep(fact) : undefined;
     },
   };
 }

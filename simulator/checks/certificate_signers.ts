@@ -1,7 +1,8 @@
 /** Certificate signers: every honest validator that a valid certificate names has signed exactly that ballot before. No signature of an
  *  honest validator can be reused for other signing bytes, another set or another aggregate. R3, R13. */
 
-import type { Ballot } from "../../types/votes/vote.ts";
+import { isSkip } from "../../types/votes/skip.ts";
+import { type Ballot, timeoutBallot } from "../../types/votes/vote.ts";
 import type { Fact } from "../trace/facts.ts";
 import { RecentMap } from "../trace/recent_map.ts";
 import type { CheckedCluster, Checker, Interest, Violation } from "./checker.ts";
@@ -28,7 +29,8 @@ export function createCertificateSignersChecker(
       ofView = new Map();
       views.set(ballot.view, ofView);
     }
-    const name = nameOf(ballot);
+    // FF17: a skip is a signature for the TC of its view.
+    const name = nameOf(isSkip(ballot) ? timeoutBallot(ballot.epoch, ballot.view) : ballot);
     const signers = ofView.get(name);
     if (signers === undefined) ofView.set(name, new Set([validator]));
     else signers.add(validator);

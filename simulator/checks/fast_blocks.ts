@@ -5,6 +5,7 @@
 import { NO_BID } from "../../types/blocks/bid.ts";
 import type { BlockHeader } from "../../types/blocks/block.ts";
 import { changesOf } from "../../types/revisions.ts";
+import { namesBlock } from "../../types/votes/skip.ts";
 import type { Ballot } from "../../types/votes/vote.ts";
 import type { Scenario } from "../scenario/manifest.ts";
 import { BALLOT_NAMES } from "../trace/ballot_kinds.ts";
@@ -81,7 +82,7 @@ export function createFastBlocksChecker(cluster: CheckedCluster, { shown, chain,
     interests: [...CERTIFICATE_FACTS, ...CHAIN_FACTS, "signedVote", "delivered vote"],
     observe(fact) {
       learn(fact);
-      if (fact.type !== "signedVote" || fact.vote.ballot.kind === "timeout" || !cluster.honest.has(fact.validator)) return undefined;
+      if (fact.type !== "signedVote" || !namesBlock(fact.vote.ballot) || !cluster.honest.has(fact.validator)) return undefined;
       const { ballot } = fact.vote;
       const error = ballot.kind === "commit" ? findCommitError(ballot) : findVoteError(ballot);
       if (error === undefined) return undefined;

@@ -7,6 +7,7 @@ import { ZERO_HASH } from "../../types/ids.ts";
 import { SIGNERS_BYTES } from "../../types/limits.ts";
 import type { SyncResponse } from "../../types/sync/sync.ts";
 import { ballotSigningBytes } from "../../types/votes/signing.ts";
+import { skipBallot } from "../../types/votes/skip.ts";
 import type { Certificate, VoteKind } from "../../types/votes/vote.ts";
 import { CERTIFICATE_NAMES } from "../trace/ballot_kinds.ts";
 import type { Fact, FactOf } from "../trace/facts.ts";
@@ -161,7 +162,9 @@ function createExaminer({
     const weight = quorum.weightOf(signers);
     if (!quorum.isQuorum(weight)) return `weighs ${weight} of ${quorum.total}, which is no quorum`;
     const publicKeys = signers.map((signer) => blsPublicKeys[signer] as Uint8Array);
-    const isSigned = bls.verifyAggregate(publicKeys, ballotSigningBytes(domain, ballot), signature);
+    // FF17: a TC may be made of skips.
+    const ballots = ballot.kind === "timeout" ? [ballot, skipBallot(ballot)] : [ballot];
+    const isSigned = ballots.some((each) => bls.verifyAggregate(publicKeys, ballotSigningBytes(domain, each), signature));
     return isSigned ? undefined : "has an aggregate signature that does not verify";
   };
 }

@@ -3,6 +3,7 @@
  *  For a faulty clock an upper bound is used (clock_bounds.ts). */
 
 import type { BlockHeader } from "../../types/blocks/block.ts";
+import { namesBlock } from "../../types/votes/skip.ts";
 import { BALLOT_NAMES } from "../trace/ballot_kinds.ts";
 import type { Fact, FactOf, FactType } from "../trace/facts.ts";
 import { RecentMap } from "../trace/recent_map.ts";
@@ -79,7 +80,7 @@ export function createVoteSubjectsChecker(
       if (wiped !== undefined) stored[wiped]?.clear();
       if (fact.type === "saved") onSaved(fact);
       if (fact.type === "signedProposal") return honest.has(fact.validator) ? onProposal(fact) : undefined;
-      if (fact.type !== "signedVote" || fact.isResend || fact.vote.ballot.kind === "timeout") return undefined;
+      if (fact.type !== "signedVote" || fact.isResend || !namesBlock(fact.vote.ballot)) return undefined;
       return honest.has(fact.validator) ? onVote(fact) : undefined;
     },
   };

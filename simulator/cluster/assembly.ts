@@ -77,7 +77,12 @@ export function assemble(parts: {
   });
   if (!result.ok) return { ok: false, reason: `the store does not replay: ${result.failure.reason} at height ${result.failure.height}` };
   const [other] = result.replaced;
-  if (other !== undefined) return { ok: false, reason: `executing final block ${other.height} again gives another state root` };
+  if (other !== undefined) {
+    // A node always replaces such results. Without the fault, they show that execution is not deterministic.
+    const wasWrong = world.scenario.faults.some(({ action }) => action.type === "wrongResult" && action.validator === self);
+    if (!wasWrong) return { ok: false, reason: `executing final block ${other.height} again gives another state root` };
+    disk.replaceOperations(result.replaced);
+  }
   const rewritten: Durable | undefined =
     derived.length === 0 ? undefined : { records: [], blocks: [], finality: [], operations: derived, evidence: [], shares: [] };
   if (rewritten !== undefined) {

@@ -1,7 +1,7 @@
 /** A simulated disk: a log of all writes, indexed by the in-memory store. A crash during a write keeps, loses or tears that write.
  *  Corruption is detected at the next start, as the file store detects it by its checksums and its counter. */
 
-import type { Durable, ReplicaSnapshot } from "../../engine/replica/interface.ts";
+import type { Durable, OperationEntry, ReplicaSnapshot } from "../../engine/replica/interface.ts";
 import type { AdoptedHistory, Store, StoreIdentity } from "../../storage/interface.ts";
 import { createMemoryStore, type MemoryStore } from "../../storage/memory_store.ts";
 import { assert } from "../../types/assert.ts";
@@ -30,6 +30,8 @@ export interface SimulatedDisk {
    *  truncates what its journal does not cover. With `lost` and `torn`, unsynced data also disappears: the execution results of recent
    *  saves, back to the last one with openings, and trailing saves that hold only finality (V4). */
   crash(unsynced: "kept" | "lost" | "torn"): CrashRemains;
+  /** Replaces the last execution results, which were never certified. */
+  replaceOperations(operations: readonly OperationEntry[]): void;
   saveSnapshot(snapshot: ReplicaSnapshot): void;
   /** E33: keeps only this many blocks up to the oldest snapshot, and all after it. Returns whether anything was pruned. */
   pruneAllBut(blocksKept: number): boolean;
@@ -129,6 +131,12 @@ export function createSimulatedDisk(identity: StoreIdentity): SimulatedDisk {
       }
       loseUnsynced();
       return { lostWrites: torn === undefined ? 0 : 1, kept: undefined };
+    },
+    replaceOperations(operations) {
+      const replacing = (old: OperationEntry): OperationEntry => operations.find(({ height }) => height === old.height) ?? old;
+      log = log.map((durable) => ({ ...durable, operations: durable.operations.map(replacing) }));
+      taken = taken.filter((snapshot) => operations.every(({ height }) => height > snapshot.height));
+      store.replaceOperationsNow(operations);
     },
     saveSnapshot(snapshot) {
       store.saveSnapshotNow(snapshot);

@@ -3,7 +3,9 @@
  *  outdated store stays down. */
 
 import type { Durable } from "../../engine/replica/interface.ts";
+import type { Application } from "../../types/application.ts";
 import { assert, unreachable } from "../../types/assert.ts";
+import { TimestampMs } from "../../types/ids.ts";
 import type { Fault, FaultAction, Scenario, Trigger } from "../scenario/manifest.ts";
 import { isReachedBy, isReachedBySaving, timesOf } from "../scenario/triggers.ts";
 import type { Fact } from "../trace/facts.ts";
@@ -103,6 +105,8 @@ export function createFaultController(cluster: SimulatedCluster, scenario: Scena
       case "rollback":
         cluster.stopValidator(action.validator, { why: "crash", unsynced: "lost" });
         return validatorAt(action.validator).disk.rollBack({ saves: action.saves, hidesCounter: action.hidesCounter === true });
+      case "wrongResult":
+        return executeWrongly(validatorAt(action.validator).application, action.height);
       case "clockSkew":
         return validatorAt(action.validator).clock.skew(action.offsetMs);
       case "clockDrift":
@@ -133,6 +137,9 @@ export function createFaultController(cluster: SimulatedCluster, scenario: Scena
       case "bitFlip":
       case "truncate":
       case "rollback":
+        return startUnlessDown(action.validator);
+      case "wrongResult":
+        cluster.stopValidator(action.validator, { why: "upgrade", unsynced: "kept" });
         return startUnlessDown(action.validator);
       case "pause":
         return validatorAt(action.validator).resume();
@@ -206,6 +213,13 @@ export function createFaultController(cluster: SimulatedCluster, scenario: Scena
       cluster.refreshLinks();
     },
   };
+}
+
+/** Changes the running application, so the next start is corrected. */
+function executeWrongly(application: Application | undefined, height: number): void {
+  if (application === undefined) return;
+  const execute = application.execute.bind(application);
+  application.execute = (block) => execute(block.height === height ? { ...block, timeMs: TimestampMs.plus(block.timeMs, 1) } : block);
 }
 
 /** The default duration of faults from which the validator recovers by itself. */

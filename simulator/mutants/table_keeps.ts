@@ -12,6 +12,36 @@ const VOTED = "engine/replica/blocks/voted_blocks.ts";
 
 export const KEEP_MUTANTS: readonly Mutant[] = [
   {
+    name: "fast-vote-not-validated-again",
+    rule: "FF16",
+    class: "fastBlocks",
+    file: "consensus/recovery.ts",
+    find: "const isKnownValid = !isInDoubt && (",
+    replace: "const isKnownValid = (",
+    what: "A corrected validator goes on trusting the block of its fast vote, so a halt outlives its cause.",
+    scenario: "fast_wrong_results",
+  },
+  {
+    name: "skip-without-all-rejections",
+    rule: "FF17",
+    class: "fastBlocks",
+    file: "consensus/skip_flow.ts",
+    find: "if (rejecters.length < validators.set.validators.length) return false;",
+    replace: "",
+    what: "A fast voter signs a skip while another validator may have finalized the block.",
+    scenario: "fast_wrong_results",
+  },
+  {
+    name: "tc-of-skips-stops-voter",
+    rule: "FF17",
+    class: "fastBlocks",
+    file: "consensus/own_signatures.ts",
+    find: "return isLacking && !isOwnSkip(certificate, { records, options });",
+    replace: "return isLacking;",
+    what: "A fast voter takes its own skip in a TC for a timeout of another process, and stops signing.",
+    scenario: "fast_wrong_results",
+  },
+  {
     name: "beaten-at-the-threshold",
     rule: "FF5",
     class: "fastBlocks",

@@ -57,6 +57,8 @@ export function describeAction(action: FaultAction): string {
       return `the store of ${nameOf(action.validator)} is rolled back by ${action.saves} writes`;
     case "clockSkew":
       return `the clock of ${nameOf(action.validator)} is off by ${action.offsetMs} ms`;
+    case "wrongResult":
+      return `${nameOf(action.validator)} executes block ${action.height} wrongly`;
     case "clockDrift":
       return `the clock of ${nameOf(action.validator)} runs ${action.partsPerMillion} parts per million too fast`;
     default:
@@ -107,6 +109,8 @@ export function labelOfAction(action: FaultAction): string {
       return "store rolled back";
     case "clockSkew":
       return `clock ${action.offsetMs > 0 ? "+" : ""}${action.offsetMs} ms`;
+    case "wrongResult":
+      return "wrong result";
     case "clockDrift":
       return `clock ${action.partsPerMillion > 0 ? "+" : ""}${action.partsPerMillion} ppm`;
     default:

@@ -300,5 +300,5 @@ function createBands(count: number): Bands {
 function groupOf(type: FactOf<"fault">["fault"]["action"]["type"]): FaultBand["group"] {
   if (type === "clockSkew" || type === "clockDrift") return "clock";
   if (type === "diskFull" || type === "slowDisk") return "disk";
-  return type === "pause" ? "process" : "network";
+  return type === "pause" || type === "wrongResult" ? "process" : "network";
 }

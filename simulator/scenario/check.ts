@@ -181,6 +181,11 @@ function faultMistakes({ when, action, forMs }: Fault, path: string, scenario: S
   }
   if ((action.type === "reset" || action.type === "halfOpen") && forMs !== undefined)
     mistakes.push({ path: `${path}.forMs`, message: `a ${action.type} is over at once: must be left out` });
+  if (action.type === "wrongResult" && scenario.application !== "null")
+    mistakes.push({
+      path: `${path}.action`,
+      message: 'wrongResult needs application: "null", whose state root shows every such change',
+    });
   return mistakes;
 }
 

@@ -162,6 +162,8 @@ function actionText(action: FaultAction): string {
       return `rollback(${action.validator},${action.saves}${action.hidesCounter === true ? ",hidden" : ""})`;
     case "clockSkew":
       return `clockSkew(${action.validator},${action.offsetMs}ms)`;
+    case "wrongResult":
+      return `wrongResult(${action.validator},${action.height})`;
     case "clockDrift":
       return `clockDrift(${action.validator},${action.partsPerMillion}ppm)`;
     case "pause":

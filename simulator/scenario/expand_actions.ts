@@ -6,6 +6,9 @@ import type { Direction } from "./build.ts";
 import type { LossBudget } from "./loss_budget.ts";
 import { type FaultAction, type FaultType, MESSAGE_KINDS } from "./manifest.ts";
 
+/** Seeds draw no wrong results, which can halt a chain until they are corrected. */
+export type DrawnType = Exclude<FaultType, "wrongResult">;
+
 /** Faults that need two validators. */
 export const LINK_TYPES = ["partition", "cut", "link", "bandwidth", "stall", "reset", "message"] as const satisfies readonly FaultType[];
 
@@ -27,7 +30,7 @@ const SKEW_TOLERATED_MS = 900;
 const SKEW_MS_MAX = 6_000;
 
 /** An action that exceeds the budget becomes a crash. */
-export function drawAction(stream: Stream, type: FaultType, draw: ActionDraw): FaultAction {
+export function drawAction(stream: Stream, type: DrawnType, draw: ActionDraw): FaultAction {
   const { weights, budget } = draw;
   const validator = stream.below(weights.length);
   const crash = (): FaultAction => ({ type: "crash", validator, unsynced: stream.pick(["kept", "lost", "torn"]) });

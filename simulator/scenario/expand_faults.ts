@@ -1,10 +1,10 @@
 /** Draws the faults of a seed from the classes that its swarm enables: single faults, and scenes of several that belong together. */
 
 import type { Stream } from "../trace/streams.ts";
-import { type ActionDraw, drawAction, LINK_TYPES } from "./expand_actions.ts";
+import { type ActionDraw, type DrawnType, drawAction, LINK_TYPES } from "./expand_actions.ts";
 import { SAVE_CONTENTS } from "./fault_schema.ts";
 import type { LossBudget } from "./loss_budget.ts";
-import { type Fault, type FaultAction, type FaultType, MESSAGE_KINDS, type Trigger } from "./manifest.ts";
+import { type Fault, type FaultAction, MESSAGE_KINDS, type Trigger } from "./manifest.ts";
 
 /** skippedViews: proposals are lost until more views are skipped than a proposal carries TCs for. crashStorm: repeated crashes just
  *  before or after durable writes. longOutage: one validator is down so long that it catches up by range requests. noQuorum: a split into
@@ -13,7 +13,7 @@ export const SCENES = ["skippedViews", "crashStorm", "longOutage", "noQuorum"] a
 export type Scene = (typeof SCENES)[number];
 
 export interface Swarm {
-  readonly types: readonly FaultType[];
+  readonly types: readonly DrawnType[];
   readonly triggers: readonly (typeof TRIGGERS)[number][];
   readonly scene: Scene | undefined;
   readonly faultsMax: number;
@@ -27,7 +27,7 @@ const OPEN_CONTENTS = SAVE_CONTENTS.slice(0, SAVE_CONTENTS.indexOf("shares"));
 const SEALED_MESSAGES = MESSAGE_KINDS.slice(MESSAGE_KINDS.indexOf("list"), MESSAGE_KINDS.indexOf("bid"));
 
 const TRIGGERS = ["time", "height", "view", "leader", "save"] as const satisfies readonly Trigger["on"][];
-const NODE_TYPES: readonly FaultType[] = [
+const NODE_TYPES: readonly DrawnType[] = [
   "crash",
   "pause",
   "upgrade",

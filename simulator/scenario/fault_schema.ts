@@ -121,6 +121,10 @@ function faultsWith<Extra extends Shape>(extra: Extra, formerExtra: Readonly<Rec
     fault("slowDisk", "Each durable write takes this long.", { ...one, by: durationRange(60_000) }, { by: "syncMs" }),
     fault("clockSkew", "The clock is ahead, or behind.", { ...one, by: wholeDuration(-DELAY_MS_MAX, DELAY_MS_MAX) }, { by: "offsetMs" }),
     fault("clockDrift", "The clock runs fast, or slow. Simulator only.", { ...one, partsPerMillion: integer(-500_000, 500_000) }),
+    fault("wrongResult", "Executes one block wrongly, and restarts corrected when the fault ends. Simulator only.", {
+      ...one,
+      height: count,
+    }),
     fault("message", "Sets the delay of each copy of one message. The shrinker writes this. Simulator only.", scripted),
   ]);
 }

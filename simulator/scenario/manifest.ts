@@ -363,6 +363,8 @@ export type FaultAction =
   /** Restores an old copy of the store. With `hidesCounter` the counter is rolled back too, so the start cannot detect it, and the
    *  validator may equivocate until it sees its own signature on something that it has no record of. */
   | { readonly type: "rollback"; readonly validator: number; readonly saves: number; readonly hidesCounter?: boolean }
+  /** The running process executes the block of this height wrongly. When the fault ends, it restarts and replaces its results. */
+  | { readonly type: "wrongResult"; readonly validator: number; readonly height: number }
   | { readonly type: "clockSkew"; readonly validator: number; readonly offsetMs: number }
   | { readonly type: "clockDrift"; readonly validator: number; readonly partsPerMillion: number };
 

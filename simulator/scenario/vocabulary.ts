@@ -27,7 +27,7 @@ export interface Messages extends Links {
   readonly kinds?: MessageKind | readonly MessageKind[];
 }
 
-/** A fault of a running testnet. Scenario files also have `lateStart`, `clockDrift` and `message`. */
+/** A fault of a running testnet. Scenario files also have `lateStart`, `clockDrift`, `wrongResult` and `message`. */
 export type FaultInput =
   /** Only validators that share a group reach each other. */
   | { readonly type: "partition"; readonly groups: readonly (readonly number[])[] }

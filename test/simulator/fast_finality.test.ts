@@ -15,6 +15,7 @@ import { readScenario } from "../../simulator/scenario/read.ts";
 import { writeScenario } from "../../simulator/scenario/write.ts";
 import type { CoveragePoint } from "../../simulator/trace/coverage.ts";
 import type { Fact } from "../../simulator/trace/facts.ts";
+import { isSkip } from "../../types/votes/skip.ts";
 import { createWorld, readCorpusScenario, runScenario } from "../support/simulator.ts";
 
 function run(given: Scenario) {
@@ -74,6 +75,18 @@ t.test("FF14: starvedCommits leaves revision 0 without CCs, which the checker re
   t.match(before, { invariant: "progress", detail: /has no CC from height/ });
   t.equal(after, undefined);
 });
+
+for (const [name, quorum] of [
+  ["fast_wrong_results", 3],
+  ["fast_wrong_results_one_lost", 5],
+] as const) {
+  t.test(`FF17: ${name} halts, and goes on by skips once the results are replaced`, async (t) => {
+    const { violation, facts } = run(readCorpusScenario(name).scenario);
+    t.equal(violation, undefined);
+    const skips = facts.filter((fact) => fact.type === "signedVote").filter(({ vote }) => isSkip(vote.ballot));
+    t.ok(new Set(skips.map(({ validator }) => validator)).size >= quorum);
+  });
+}
 
 const EFFECTS: readonly (readonly [StrategyName, CoveragePoint])[] = [
   ["fastVoteAndTimeout", "fastVoteAndTimeoutEvidence"],

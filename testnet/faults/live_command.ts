@@ -85,6 +85,7 @@ function commandOf(fault: ReadFault, validators: number): LiveCommand {
     }
     case "lateStart":
     case "clockDrift":
+    case "wrongResult":
     case "message":
       throw usage(`${fault.type} exists only in scenario files`);
     default:

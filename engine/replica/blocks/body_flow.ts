@@ -109,6 +109,7 @@ function settle(context: Context, body: Body): void {
   const { header, bid } = body.proposal;
   if (header.transactionCount > 0 || bid !== undefined) context.outbox.effects.push({ type: "validated", blockHash, header, verdict });
   if (verdict === "later") context.blocks.awaitingEarlier.add(body);
+  if (verdict === "tooMuchGas") context.feed({ type: "bodyRefused", blockHash });
   if (verdict !== "valid" && verdict !== "invalid") return;
   const isValid = verdict === "valid";
   if (!isValid) body.state = "invalid";

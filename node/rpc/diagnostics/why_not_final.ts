@@ -93,6 +93,7 @@ export function whyNotFinal(view: FinalityView): string | null {
         ? `${prefix}: ${votesMessage(view)}`
         : `${prefix}: ${leader} proposed; ${votesMessage(view)}`;
     case "timeouts":
+      if (replica.awaitedVotes?.rejecters !== undefined) return `${prefix}: ${rejectionMessage(view, replica.awaitedVotes.rejecters)}`;
       if (replica.awaitedVotes?.kind === "keep")
         return `${prefix}: ${leader}'s fast block got too few votes; ${votesMessage(view)}. ${KEEP_ADVICE}`;
       return `${prefix}: leader ${leader} is silent or failed; ${votesMessage(view)}. If this lasts, those are down or cut off, and the rest is no quorum`;
@@ -113,8 +114,16 @@ export function whyNotFinal(view: FinalityView): string | null {
   }
 }
 
-/** FF13: no view with a fast vote is skipped, so validators that disagree on a block halt the chain. */
+/** FF13: validators that disagree on a fast block halt the chain. */
 const KEEP_ADVICE = "If this lasts, those are down, cut off, or reject the block: compare their logs and versions";
+
+/** FF16, FF17: the block's voters have changed their verdict, and the view waits for the others. */
+function rejectionMessage({ weights }: FinalityView, rejecters: readonly number[]): string {
+  const missing = weights.flatMap((_, index) => (rejecters.includes(index) ? [] : [index]));
+  const rest = missing.length === 0 ? "" : `, not yet by ${names(missing)}`;
+  const advice = 'If this lasts, restart all validators with the corrected release; see "After a halt" in the manual\'s "Fast finality"';
+  return `its fast block is rejected by ${names(rejecters)}${rest}. ${advice}`;
+}
 
 /** States in which a vote, or a block to vote for, is missing. */
 const STUCK_BY_CLOCKS: ReadonlySet<ReplicaStatus["waitingFor"]> = new Set(["proposal", "votes", "timeouts", "certificates", "blockTime"]);

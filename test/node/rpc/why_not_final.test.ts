@@ -79,6 +79,11 @@ t.test("whyNotFinal: each state of a node, one message that says who has to act"
       /weight 2 of the 3 needed voted, not yet v2, v3/,
     ],
     ["keeps", view({ waitingFor: "timeouts", awaitedVotes: observed("keep", 0, 1) }), /signed a keep, not yet v2, v3.* reject the block/],
+    [
+      "rejections",
+      view({ waitingFor: "timeouts", awaitedVotes: { ...observed("keep", 0, 1), rejecters: [0, 2, 3] } }),
+      /rejected by v0, v2, v3, not yet by v1.* "After a halt"/,
+    ],
     ["idle", view({ waitingFor: "idle" }), null],
     ["idle without peers", view({ waitingFor: "idle" }, { connected: new Set() }), null],
     [

@@ -137,6 +137,7 @@ const ACTIONS: {
   truncate: [{ type: "truncate", validator: 2 }, "a file in the store of V2 is truncated", "store truncated", [2]],
   rollback: [{ type: "rollback", validator: 2, saves: 4 }, "the store of V2 is rolled back by 4 writes", "store rolled back", [2]],
   clockSkew: [{ type: "clockSkew", validator: 2, offsetMs: 40 }, "the clock of V2 is off by 40 ms", "clock +40 ms", [2]],
+  wrongResult: [{ type: "wrongResult", validator: 2, height: 9 }, "V2 executes block 9 wrongly", "wrong result", [2]],
   clockDrift: [
     { type: "clockDrift", validator: 2, partsPerMillion: -9 },
     "the clock of V2 runs -9 parts per million too fast",

@@ -26,8 +26,12 @@ t.test("faults.md: each row's command and fields are the same fault, and no faul
     t.strictSame({ ...typed, label: "" }, { ...liveCommandOf(parse(`{ type: ${type}, ${fields} }`), 4), label: "" }, line);
   }
   const missing = namesIn(faultSchema.safeParse({ type: "" })).filter((name) => !rows.some(([, , type]) => type === name));
-  t.same(missing, ["link", "lateStart", "clockDrift", "message"], "a former name, two in scenarios.md, and what only the shrinker writes");
-  t.match(SCENARIOS, /`lateStart`.*`clockDrift`/s);
+  t.same(
+    missing,
+    ["link", "lateStart", "clockDrift", "wrongResult", "message"],
+    "a former name, three in scenarios.md, and what only the shrinker writes",
+  );
+  t.match(SCENARIOS, /`lateStart`.*`clockDrift`.*`wrongResult`/s);
 });
 
 t.test("faults.md: the list that it links to has every strategy", async (t) => {

@@ -1,0 +1,46 @@
+/** FF16, FF17: after a fast vote, an honest validator signs a rejection or a skip only if its latest verdict on that block is negative.
+ *  Its skip also needs the rejections of all validators, or a stored proof that the block is beaten. */
+
+import { isRejection, namesBlock } from "../../types/votes/skip.ts";
+import type { FactOf } from "../trace/facts.ts";
+import { RecentMap } from "../trace/recent_map.ts";
+import { type CheckedCluster, type Checker, VIEWS_MAX, type Violation } from "./checker.ts";
+import { holdersOf } from "./sets.ts";
+import { accuserOf, brief } from "./violations.ts";
+
+const accuse = accuserOf("signedOnce", "safety");
+
+export function createSkipsChecker(cluster: CheckedCluster): Checker {
+  /** By validator and view: the block of its fast vote, and whether it has proven that block beaten. */
+  const votes = new RecentMap<string, { readonly blockHash: string; isBeaten: boolean }>(VIEWS_MAX);
+  /** By validator and block. */
+  const refused = new RecentMap<string, boolean>(VIEWS_MAX);
+  const rejecters = new RecentMap<number, Set<number>>(VIEWS_MAX);
+
+  function onSigned({ atUs, validator, vote: { ballot } }: FactOf<"signedVote">): Violation | undefined {
+    const { kind, view, blockHash } = ballot;
+    const own = votes.get(`${validator} ${view}`);
+    if (kind === "fastVote" && own === undefined) votes.set(`${validator} ${view}`, { blockHash, isBeaten: false });
+    if (isRejection(ballot)) rejecters.set(view, (rejecters.get(view) ?? new Set<number>()).add(validator));
+    if (kind !== "keep" || namesBlock(ballot) || own === undefined || !cluster.honest.has(validator)) return undefined;
+    const what = `Validator ${validator} signed a ${isRejection(ballot) ? "rejection" : "skip"} in view ${view} after its fast vote for ${brief(own.blockHash)}`;
+    if (refused.get(`${validator} ${own.blockHash}`) !== true) return accuse(atUs, [validator], `${what}, which it has not found invalid.`);
+    if (isRejection(ballot) || own.isBeaten || rejecters.get(view)?.size === holdersOf(cluster).length) return undefined;
+    return accuse(atUs, [validator], `${what}, which is neither beaten nor rejected by all.`);
+  }
+
+  return {
+    invariant: "signedOnce",
+    interests: ["signedVote", "validated", "saved"],
+    observe(fact) {
+      if (fact.type === "validated") refused.set(`${fact.validator} ${fact.blockHash}`, ["invalid", "tooMuchGas"].includes(fact.verdict));
+      if (fact.type === "saved") {
+        for (const { ballot } of fact.durable.beaten ?? []) {
+          const own = votes.get(`${fact.validator} ${ballot.view}`);
+          if (own?.blockHash === ballot.blockHash) own.isBeaten = true;
+        }
+      }
+      return fact.type === "signedVote" ? onSigned(fact) : undefined;
+    },
+  };
+}
