@@ -60,7 +60,8 @@ export interface Context {
   /** Verifies the signature, the parent's certificate and the shape of the justification, none of which the block's hash covers. */
   readonly isJustified: (block: Block) => boolean;
   readonly requests: Map<number, PendingRequest>;
-  readonly armed: Set<ReplicaTimer>;
+  /** When each armed timer is due. */
+  readonly armed: Map<ReplicaTimer, number>;
   nextRequestId: number;
   /** The output of the current step. */
   outbox: Outbox;
@@ -118,8 +119,15 @@ export function isRequested(context: Context, type: SyncRequest["type"], blockHa
 /** Arms a timer of the replica's own unless it is armed; consensus timers have their own rule. */
 export function armTimer(context: Context, timer: "sync" | "bodies" | "republish" | "lists" | "overdue" | "relay", afterMs: number): void {
   if (context.armed.has(timer)) return;
-  context.armed.add(timer);
+  context.armed.set(timer, context.nowMs + afterMs);
   context.outbox.effects.push({ type: "setTimer", timer, afterMs });
+}
+
+/** Makes the timer of missing bodies fire within `bodyGraceMs`, also if it waits for the retry of an earlier request. */
+export function armBodyGrace(context: Context): void {
+  const { bodyGraceMs } = context.config;
+  if ((context.armed.get("bodies") ?? 0) > context.nowMs + bodyGraceMs) context.armed.delete("bodies");
+  armTimer(context, "bodies", bodyGraceMs);
 }
 
 export function penalizePeer(context: Context, peer: PeerKey, reason: PenaltyReason): void {

@@ -108,7 +108,7 @@ export function createContext(options: ReplicaOptions, feed: (input: ConsensusIn
     }),
     requests: new Map(),
     nextRequestId: 1,
-    armed: new Set(),
+    armed: new Map(),
     outbox: createOutbox(),
     nowMs: MonotonicMs.of(0),
     wallMs: TimestampMs.of(0),

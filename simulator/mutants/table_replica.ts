@@ -50,6 +50,16 @@ export const REPLICA_MUTANTS: readonly Mutant[] = [
     scenario: "strategy_wrong_header",
   },
   {
+    name: "grace-waits-for-retry",
+    rule: "R2",
+    class: "bodies",
+    file: "engine/replica/context.ts",
+    find: 'context.armed.delete("bodies");',
+    replace: "return;",
+    what: "A request for missing transactions waits for the retry timer of an earlier block, so one validator slows honest leaders' views.",
+    test: "test/engine/replica/blocks/body_grace.test.ts",
+  },
+  {
     name: "carried-transactions-repeated",
     rule: "R1",
     class: "bodies",

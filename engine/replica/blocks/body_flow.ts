@@ -12,7 +12,7 @@ import { BODY_REQUEST_TRANSACTIONS_MAX } from "../../../types/limits.ts";
 import type { PeerKey, Sender } from "../../../types/sender.ts";
 import { validateBid } from "../builders/bid_flow.ts";
 import { notifyBuildable } from "../builders/opportunities.ts";
-import { armTimer, type Context, isRequested, recountWork, sendRequest } from "../context.ts";
+import { armBodyGrace, armTimer, type Context, isRequested, recountWork, sendRequest } from "../context.ts";
 import { isAnyTooEarly } from "../epochs/before_members.ts";
 import { isEndRight } from "../epochs/epoch_end.ts";
 import { fitsBlockGas } from "../offer_flow.ts";
@@ -30,7 +30,7 @@ export function checkBody(context: Context, effect: Extract<ConsensusEffect, { t
   context.blocks.transactionCache.noteOpened(proposal.transactionHashes);
   if (body.state !== "incomplete") return settle(context, body);
   body.graceEndMs ??= context.nowMs + context.config.bodyGraceMs;
-  armTimer(context, "bodies", context.config.bodyGraceMs);
+  armBodyGrace(context);
 }
 
 /** Records a block's transactions, inclusion lists and bid for validating its children, even before its body is complete: without a QC it

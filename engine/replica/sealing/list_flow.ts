@@ -10,7 +10,7 @@ import { type InclusionList, listBytesMax, listEntriesMax, signList } from "../.
 import type { Sender } from "../../../types/sender.ts";
 import type { SealedAdmission } from "../../mempool/sealed_pool.ts";
 import { findListed } from "../blocks/held.ts";
-import { armTimer, type Context, penalizePeer, sendRequest } from "../context.ts";
+import { armBodyGrace, armTimer, type Context, penalizePeer, sendRequest } from "../context.ts";
 import { type AskedEntries, keyIdAt, NO_KEY, type Sealing } from "./sealing.ts";
 
 /** Sends our inclusion list to the next leader, in the step that sends our vote or timeout of `view`. */
@@ -71,7 +71,7 @@ export function acceptList(context: Context, from: Sender, list: InclusionList):
   sealing.inclusion.add(list, isHeld);
   // Gossip gets a moment to bring what the list names and we lack; a build that waits for it asks at once.
   const isOurs = context.consensus.leaderOf(list.view) === sealing.self;
-  if (isOurs && !list.entries.every(isHeld)) armTimer(context, "bodies", context.config.bodyGraceMs);
+  if (isOurs && !list.entries.every(isHeld)) armBodyGrace(context);
 }
 
 /** Requests missing entries from the author of each list, never the same entry from two at once, so that invented entries delay only
