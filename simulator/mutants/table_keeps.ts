@@ -213,7 +213,7 @@ export const KEEP_MUTANTS: readonly Mutant[] = [
     class: "fastBlocks",
     file: "consensus/leader_times.ts",
     find: 'const isLost = by === "TC" || by === "KC";',
-    replace: 'const isLost = by === "TC";',
+    replace: 'if (by === "KC") return;\n    const isLost = by === "TC";',
     what: "A view that ends in a KC does not raise Δ, so nothing becomes final on a slow network.",
     scenario: "fast-slow-for-good",
   },
