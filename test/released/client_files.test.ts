@@ -1,6 +1,7 @@
-/** Programs import the files of client/ by path. Exports of release 9268fa6b that have another name now keep their old one too. */
+/** Programs import the files of client/ by path. An export of a release that has another name now keeps its old one too. */
 
 import t from "tap";
+import { missingNames, readListing } from "./comparison.ts";
 
 const RENAMED = [
   ["certified_header", "flawOfCertificate", "findCertificateError"],
@@ -15,4 +16,10 @@ t.test("release 9268fa6b: the functions of the client's files keep their names",
     t.type(exports[released], "function", released);
     t.equal(exports[released], exports[present]);
   }
+});
+
+t.test("release 192e7369: the client's files are there, with their exports", async (t) => {
+  const recorded = readListing("client_files_192e7369.txt");
+  const present = await Promise.all(Object.keys(recorded).map(async (path) => [path, Object.keys(await import(`../../${path}`))]));
+  t.strictSame(missingNames(recorded, Object.fromEntries(present)), []);
 });

@@ -23,7 +23,7 @@ export function listCommands(commands: readonly string[]): Listing {
 
 const below = (command: string, names: string): string[] => [command, ...names.split(" ").map((name) => `${command} ${name}`)];
 
-/** The commands of release 9268fa6b that have a parser of their own. */
+/** The commands of the releases that have a parser of their own. */
 export const COMMANDS = [
   ...below("sealstone", "chaos simulate keygen genesis"),
   ...below("sealstone validator", "keygen genesis status register rotate leave approve address owner bond unbond"),
@@ -32,13 +32,23 @@ export const COMMANDS = [
   ...below("sealstone testnet", "partition cut delay drop duplicate reorder bandwidth stall heal byzantine clock disk").slice(1),
   ...below("sealstone testnet", "reset half-open freeze").slice(1),
   ...below("npm run", "test testnet chaos twins simulate validator builder bench mutants markets package").slice(1),
+  ...below("npm run", "margin fuzz docs screenshots").slice(1),
 ];
 
-/** Lines for a running testnet of seven validators, as the help of that release shows them. */
-export const TESTNET_LINES = [
+/** Lines for a running testnet of seven validators, as the help of release 9268fa6b shows them. */
+const FIRST_LINES = [
   ...["status", "stop 2", "kill 2", "restart 2", "pause 1", "resume 1", "backup 2", "wipe 2", "rollback 2", "add", "twin 3", "load 500"],
   ...["damage 2 torn", "damage 2 bit_flip", "damage 2 truncated", "damage 2 old_copy", "partition 0,1,2/3,4,5,6", "cut 0-3", "heal"],
   ...["delay 0-3 200ms", "delay all 100..300ms", "drop 0:3 30%", "duplicate 0>3 10%", "reorder 0,1-2,3 20% 100ms", "bandwidth 0-3 100kB"],
   ...["stall 0:3", "reset 0-3", "half-open 0:3", "freeze 0-3", "byzantine 3 equivocating_leader", "byzantine 3 vote_withholding,sync_lies"],
   ...["byzantine 3 honest", "clock 2 ahead 5s", "clock 2 behind 5s", "clock 2 right", "disk 1 full", "disk 1 slow 200ms", "disk 1 well"],
 ];
+
+/** The lines that each release adds. */
+export const TESTNET_LINES = {
+  "9268fa6b": FIRST_LINES,
+  "192e7369": [
+    ...["delay 0-3 100ms..300ms", "halfOpen 0:3", "kill 2 unsynced=torn", "byzantine 3 doubleVote", "clockSkew 2 5s", "clockSkew 2 by=-5s"],
+    ...["slowDisk 1 200ms", "diskFull 1", "bitFlip 2", "truncate 2", "rollback 2 saves=20", "crash 2", "cut 3-all", "down"],
+  ],
+};

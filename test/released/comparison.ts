@@ -1,6 +1,6 @@
 /** Compares what a release offered with what is offered now. Everything may grow; nothing may go or change. */
 
-import { readFileSync } from "node:fs";
+import { readRecord } from "./archive.ts";
 
 /** Names under headings: the flags of each command, the members of each type. */
 export type Listing = Readonly<Record<string, readonly string[]>>;
@@ -12,7 +12,9 @@ export const textOfListing = (listing: Listing): string =>
 
 /** Reads a file of this folder that `textOfListing` wrote. */
 export function readListing(name: string): Listing {
-  const lines = readFileSync(new URL(name, import.meta.url), "utf8").matchAll(/^(.+?):(?: (.*))?$/gm);
+  const lines = readRecord(name)
+    .toString()
+    .matchAll(/^(.+?):(?: (.*))?$/gm);
   return Object.fromEntries([...lines].map(([, heading, names]) => [heading, names?.split(" ") ?? []]));
 }
 

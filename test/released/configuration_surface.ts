@@ -2,13 +2,16 @@
 
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import { z } from "zod";
 import { chainIdOf } from "../../crypto/hashes.ts";
-import { readConfig } from "../../node/config/config.ts";
-import { genesisToJson, readGenesis } from "../../node/config/genesis_file.ts";
+import { configSchema, readConfig } from "../../node/config/config.ts";
+import { genesisSchema, genesisToJson, readGenesis } from "../../node/config/genesis_file.ts";
+import { genesisTemplateSchema } from "../../node/config/genesis_template.ts";
 import { runCommandLine } from "../../node/operator/command_line.ts";
 import { readScenarioFile } from "../../simulator/scenario/read_file.ts";
 import { parseTwinsScenario } from "../../simulator/twins/scenario.ts";
 import { MODULES } from "../support/modules.ts";
+import type { Listing } from "./comparison.ts";
 import { said } from "./local_nodes.ts";
 
 const readJson = (file: string): unknown => JSON.parse(readFileSync(file, "utf8"));
@@ -41,4 +44,26 @@ export async function readExamples(directory: string, kind: Kind): Promise<Recor
   for (const name of readdirSync(join(directory, kind)).sort()) results[name] = await READERS[kind](join(directory, kind, name), directory);
   const text = JSON.stringify(results, (_, value: unknown) => (typeof value === "bigint" ? String(value) : value));
   return JSON.parse(text.replaceAll(directory, "DIRECTORY"));
+}
+
+/** The keys and the values of enumerations that each kind of file may have, under headings such as "configuration.rpc". */
+export function listKeys(): Listing {
+  const ofZod = (schema: z.ZodType) => z.toJSONSchema(schema, { io: "input", unrepresentable: "any" });
+  const roots = {
+    configuration: ofZod(configSchema),
+    template: ofZod(genesisTemplateSchema),
+    genesis: ofZod(genesisSchema),
+    scenario: readJson(join(import.meta.dirname, "..", "..", "simulator", "scenario", "scenario.schema.json")),
+  };
+  const listing: Record<string, string[]> = {};
+  function walk(root, schema, path: string): void {
+    const { $ref, anyOf = [], oneOf = [], allOf = [], items, properties = {} } = schema;
+    const names = [...Object.keys(properties), ...(schema.enum ?? ("const" in schema ? [schema.const] : [])).map((value) => `=${value}`)];
+    if (names.length > 0) listing[path] = [...new Set([...(listing[path] ?? []), ...names])];
+    const referred = $ref?.split("/").reduce((within, key) => (key === "#" ? root : within[key]), root);
+    for (const each of [referred ?? [], anyOf, oneOf, allOf, items ?? []].flat()) walk(root, each, path);
+    for (const [name, field] of Object.entries(properties)) walk(root, field, `${path}.${name}`);
+  }
+  for (const [name, root] of Object.entries(roots)) walk(root, root, name);
+  return listing;
 }

@@ -3,12 +3,12 @@
 import t from "tap";
 import * as today from "../../client/index.ts";
 import { startTestnet } from "../../scripts/entries/testnet.ts";
-import { loadReleasedSdk } from "./client_9268fa6b.ts";
 import { verifyFastChain } from "./fast_finality.ts";
+import { loadReleasedSdk } from "./releases.ts";
 
 t.setTimeout(300_000);
 
-const released = await loadReleasedSdk(t);
+const released = await loadReleasedSdk(t, "9268fa6b");
 
 t.test(
   "FF15: the released SDK verifies a testnet with fast finality",

@@ -1,4 +1,4 @@
-/** A validator on the store of release 9268fa6b, and a builder that fetches the chain from it. They are no quorum, so the chain stands still. */
+/** A validator on the store of a release, and a builder beside it. They are no quorum, so the chain stands still. */
 
 import { join } from "node:path";
 import type { Test } from "tap";
@@ -40,12 +40,17 @@ function start(t: Test, file: string, addresses: readonly string[], limit = asyn
   });
 }
 
-/** `directory` holds the key files and indexes already. */
+/** A node that dials nobody, once it has executed its store up to `height`. */
+export async function startAlone(t: Test, file: string, height: number): Promise<LocalNode> {
+  const node = await start(t, file, []);
+  await untilExecuted(node, height);
+  return node;
+}
+
+/** For release 9268fa6b. `directory` holds the key files and indexes already. */
 export async function startValidator(t: Test, directory: string): Promise<LocalNode> {
   unpack("members_9268fa6b.tar.br", directory);
-  const validator = await start(t, join(directory, "v0", "config.json"), []);
-  await untilExecuted(validator, LAST_HEIGHT);
-  return validator;
+  return startAlone(t, join(directory, "v0", "config.json"), LAST_HEIGHT);
 }
 
 /** A node serves certified proofs only of a state that it held before a later header named it. So the builder gets the last block by itself,

@@ -1,7 +1,6 @@
-/** The RPC of release 9268fa6b: its routes are still described, and a node on that release's data gives that release's answers. */
+/** The RPCs of the releases: their routes are still described, and a node on a release's data gives that release's answers. */
 
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import t from "tap";
 import { createLightClient, createRpc, verifyReceipt } from "../../client/index.ts";
@@ -10,16 +9,12 @@ import { unpack } from "./archive.ts";
 import { differences, type Listing, missingNames, readListing } from "./comparison.ts";
 import { jsonOf, type LocalNode } from "./local_nodes.ts";
 import { brokenRoutes, listRoutes, type OpenApi } from "./openapi_surface.ts";
-import { type Answer, ask, listMetrics, startBuilder, startValidator } from "./replayed_nodes.ts";
+import { temporaryDirectory } from "./releases.ts";
+import { type Answer, ask, listMetrics, startAlone, startBuilder, startValidator } from "./replayed_nodes.ts";
 
 t.setTimeout(240_000);
 
-const directory = mkdtempSync(join(tmpdir(), "sealstone-released-"));
-t.teardown(() => rmSync(directory, { recursive: true, force: true }));
-unpack("routes_9268fa6b.tar.br", directory);
-const readJson = (name: string): unknown => JSON.parse(readFileSync(join(directory, name), "utf8"));
-
-const answers = readJson("answers.json") as Record<"validator" | "builder", Record<string, Answer>>;
+const readJson = (directory: string, name: string): unknown => JSON.parse(readFileSync(join(directory, name), "utf8"));
 
 async function changedAnswers(node: LocalNode, recorded: Record<string, Answer>): Promise<string[]> {
   const found: string[] = [];
@@ -54,7 +49,21 @@ async function withoutWrongProofs(t, node: LocalNode, recorded: Record<string, A
   return kept;
 }
 
+async function compareDescriptions(t, { release, directory, validator, builder }): Promise<void> {
+  const routes = listRoutes(await jsonOf<OpenApi>(builder, "openapi.json"));
+  t.strictSame(
+    brokenRoutes(readJson(directory, "routes.json") as Listing, routes),
+    [],
+    "the OpenAPI document has every route, parameter and field",
+  );
+  const metrics = await listMetrics([validator, builder]);
+  t.strictSame(missingNames(readListing(`metrics_${release}.txt`), metrics), [], "every metric keeps its name, type and labels");
+}
+
 t.test("release 9268fa6b: its RPC", async (t) => {
+  const directory = temporaryDirectory(t);
+  unpack("routes_9268fa6b.tar.br", directory);
+  const answers = readJson(directory, "answers.json") as Record<"validator" | "builder", Record<string, Answer>>;
   const validator = await startValidator(t, directory);
   t.strictSame(await changedAnswers(validator, answers.validator), [], "a validator on its store gives every recorded answer");
   const builder = await startBuilder(t, directory, validator);
@@ -63,8 +72,18 @@ t.test("release 9268fa6b: its RPC", async (t) => {
     [],
     "a builder that fetched its chain gives every recorded proof and answer",
   );
-  const routes = listRoutes(await jsonOf<OpenApi>(builder, "openapi.json"));
-  t.strictSame(brokenRoutes(readJson("routes.json") as Listing, routes), [], "the OpenAPI document has every route, parameter and field");
-  const metrics = await listMetrics([validator, builder]);
-  t.strictSame(missingNames(readListing("metrics_9268fa6b.txt"), metrics), [], "every metric keeps its name, type and labels");
+  await compareDescriptions(t, { release: "9268fa6b", directory, validator, builder });
+});
+
+t.test("release 192e7369: its RPC", async (t) => {
+  const directory = temporaryDirectory(t);
+  for (const name of ["network_192e7369.tar.br", "routes_192e7369.tar.br"]) unpack(name, directory);
+  const validator = await startAlone(t, join(directory, "v0", "config.json"), 68);
+  t.strictSame(
+    await changedAnswers(validator, readJson(directory, "answers.json")),
+    [],
+    "a validator on its store gives every recorded answer",
+  );
+  const builder = await startAlone(t, join(directory, "b0", "config.json"), 1);
+  await compareDescriptions(t, { release: "192e7369", directory, validator, builder });
 });

@@ -1,10 +1,13 @@
-/** The SDK of release 9268fa6b: a program finds every export, method, type and field under its name. */
+/** The SDKs of the releases: a program finds every export, method, type and field under its name. */
 
 import t from "tap";
 import { missingNames, readListing } from "./comparison.ts";
+import { RELEASES } from "./releases.ts";
 import { listTypes, listValues } from "./sdk_surface.ts";
 
 t.setTimeout(240_000);
+
+const TYPES = { "9268fa6b": "sdk_types_9268fa6b.txt", "192e7369": "sdk_types_192e7369.txt.br" };
 
 /** A function that declares one parameter can still be called with two or three. */
 function withMoreArguments(member: string): string[] {
@@ -12,12 +15,15 @@ function withMoreArguments(member: string): string[] {
   return count === undefined ? [member] : [0, 1, 2, 3].map((more) => `${name}/${Number(count) + more}`);
 }
 
-t.test("release 9268fa6b: its exports and methods are there, of the same kind and ask for no more arguments", async (t) => {
-  const present = Object.entries(await listValues()).map(([heading, names]) => [heading, names.flatMap(withMoreArguments)]);
-  t.strictSame(missingNames(readListing("sdk_9268fa6b.txt"), Object.fromEntries(present)), []);
-});
+const values = Object.entries(await listValues()).map(([heading, names]) => [heading, [...names, ...names.flatMap(withMoreArguments)]]);
 
-t.test("release 9268fa6b: its types, their fields and their string literals keep their names", async (t) => {
-  const recorded = readListing("sdk_types_9268fa6b.txt");
-  t.strictSame(missingNames(recorded, listTypes(recorded)), []);
-});
+for (const release of RELEASES) {
+  t.test(`release ${release}: its exports and methods are there, of the same kind and ask for no more arguments`, async (t) => {
+    t.strictSame(missingNames(readListing(`sdk_${release}.txt`), Object.fromEntries(values)), []);
+  });
+
+  t.test(`release ${release}: its types, their fields and their string literals keep their names`, async (t) => {
+    const recorded = readListing(TYPES[release]);
+    t.strictSame(missingNames(recorded, listTypes(recorded)), []);
+  });
+}

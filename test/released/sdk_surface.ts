@@ -3,16 +3,18 @@
 import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import ts from "typescript";
+import { exchangeClassOf } from "../../client/ccxt/exchange.ts";
 import type * as Sdk from "../../client/index.ts";
 import { isObject, type Listing } from "./comparison.ts";
 
 const ROOT = new URL("../../", import.meta.url);
 
+const EXPORTS: Record<string, { default?: string }> = JSON.parse(readFileSync(new URL("package.json", ROOT), "utf8")).exports;
+
 /** The source file of each entry of package.json, by the name under which users import it. */
 function entries(): (readonly [string, URL])[] {
-  const { exports } = JSON.parse(readFileSync(new URL("package.json", ROOT), "utf8")) as { exports: Record<string, { default?: string }> };
-  return Object.entries(exports).flatMap(([name, { default: file }]) =>
-    // The release has no entry that needs an optional peer.
+  return Object.entries(EXPORTS).flatMap(([name, { default: file }]) =>
+    // That entry needs an optional peer, so `listValues` makes its class without it.
     file === undefined || name === "./ccxt"
       ? []
       : [[`sealstone${name.slice(1)}`, new URL(file.replace("dist/", "").replace(/\.js$/, ".ts"), ROOT)] as const],
@@ -41,18 +43,25 @@ export async function listValues(): Promise<Listing> {
     "createLightClient()": sdk.createLightClient({ rpc, chainId }),
     "createTrader()": sdk.createTrader({ rpc, chainId, account }),
     "createGateway()": sdk.createGateway({ nodes: [baseUrl], chainId, fetch }),
+    "createClient()": sdk.createClient({ url: baseUrl, chainId, account, fetch }),
     "loadFastBls()": await modules["sealstone/bls"].loadFastBls(),
   };
-  return Object.fromEntries(Object.entries(objects).map(([name, value]) => [name, isObject(value) ? membersOf(value) : []]));
+  return {
+    "package.json": Object.keys(EXPORTS),
+    "sealstone/ccxt": Object.getOwnPropertyNames(exchangeClassOf({ Exchange: class {} }).prototype).sort(),
+    ...Object.fromEntries(Object.entries(objects).map(([name, value]) => [name, isObject(value) ? membersOf(value) : []])),
+  };
 }
 
 const STEPS_MAX = 4;
+
+let program: ts.Program | undefined;
 
 /** The exported types, and the fields and string literals that a program reaches from any export: `f(0)` is the first parameter of `f`, `f()` its result.
  *  A type that has a heading of its own is not listed again where it is used. `recorded` says which types have one; left out, all exported ones do. */
 export function listTypes(recorded?: Listing): Listing {
   const files = entries().map(([name, file]) => [name, fileURLToPath(file)] as const);
-  const program = ts.createProgram(
+  program ??= ts.createProgram(
     files.map(([, file]) => file),
     { strict: true, module: ts.ModuleKind.NodeNext, lib: ["lib.esnext.d.ts"], types: [] },
   );

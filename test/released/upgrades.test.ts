@@ -17,10 +17,10 @@ import { fromHex } from "../../types/bytes.ts";
 import { encodeMarketOperation } from "../../types/markets/market_operation.ts";
 import { MODULES } from "../support/modules.ts";
 import { runSealstone } from "../support/run_sealstone.ts";
-import { loadReleasedSdk } from "./client_9268fa6b.ts";
 import { verifyFastChain } from "./fast_finality.ts";
 import { joinUpgradedChain, jsonOf, type LocalNode, said, startLocal, until } from "./local_nodes.ts";
 import { FEE_ASSET, moveToFreePorts, openRelease } from "./released_network.ts";
+import { loadReleasedSdk } from "./releases.ts";
 
 t.setTimeout(900_000);
 
@@ -39,7 +39,7 @@ const BASE = 77;
 const EXECUTED = { type: "executed", status: { code: 0 } };
 const PATIENT = { checkpoint: "genesis", deadlineMs: 120_000 } as const;
 
-const released = await loadReleasedSdk(t);
+const released = await loadReleasedSdk(t, "9268fa6b");
 const modules = await withApplication(MODULES, NAMES_FILE);
 
 async function resume(t: Test, directory: string) {

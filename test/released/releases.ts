@@ -1,0 +1,56 @@
+/** The releases whose surface is recorded, and their sources from this repository's history. */
+
+import { execFileSync, spawnSync } from "node:child_process";
+import { existsSync, mkdtempSync, rmSync, symlinkSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { pathToFileURL } from "node:url";
+import type { Test } from "tap";
+import type * as Sdk from "../../client/index.ts";
+import { PROJECT_ROOT } from "../../node/command/paths.ts";
+
+/** Releases 0.2.0 and 0.3.0. Release 0.1.0 has promises.test.ts. */
+export const RELEASES = ["9268fa6b", "192e7369"] as const;
+export type Release = (typeof RELEASES)[number];
+
+type Owner = Pick<Test, "teardown">;
+
+/** The reason to skip a test that needs the release's sources, or false. */
+export function skipWithout(release: Release): string | false {
+  const { status } = spawnSync("git", ["cat-file", "-e", `${release}^{commit}`], { cwd: PROJECT_ROOT });
+  return status !== 0 && `commit ${release} is not in this checkout's git history`;
+}
+
+export function temporaryDirectory(test: Owner): string {
+  const directory = mkdtempSync(join(tmpdir(), "sealstone-released-"));
+  test.teardown(() => rmSync(directory, { recursive: true, force: true }));
+  return directory;
+}
+
+/** The release's files, or only `paths`, with this checkout's packages. */
+export function checkOut(test: Owner, release: Release, paths: readonly string[] = []): string {
+  const directory = temporaryDirectory(test);
+  const archive = join(directory, "sources.tar");
+  execFileSync("git", ["archive", "--output", archive, release, ...paths], { cwd: PROJECT_ROOT });
+  execFileSync("tar", ["-xf", archive, "-C", directory]);
+  symlinkSync(join(PROJECT_ROOT, "node_modules"), join(directory, "node_modules"));
+  return directory;
+}
+
+/** The release's SDK, unchanged. Undefined in a checkout without that commit. */
+export async function loadReleasedSdk(test: Owner, release: Release): Promise<typeof Sdk | undefined> {
+  if (skipWithout(release)) return undefined;
+  return import(pathToFileURL(join(checkOut(test, release, ["package.json", "client", "crypto", "types"]), "client", "index.ts")).href);
+}
+
+const sharedArchiveOf = (name: string): string => join(PROJECT_ROOT, "..", "shared", "released", `${name}.tar.xz`);
+
+/** Larger networks lie outside the repository, in `released/` of a folder `shared` beside the checkout. */
+export const skipWithoutShared = (name: string): string | false =>
+  !existsSync(sharedArchiveOf(name)) && `${name}.tar.xz is not beside this checkout`;
+
+export function unpackShared(test: Owner, name: string): string {
+  const directory = temporaryDirectory(test);
+  execFileSync("tar", ["-xof", sharedArchiveOf(name), "-C", directory]);
+  return directory;
+}
