@@ -1,5 +1,4 @@
-/** The search for slow schedules: its climb on a made-up landscape, its seeds, its table and its options. It covers the commands of
- *  docs/chaos/attacks.md. */
+/** The search for slow schedules: its climb on a made-up landscape, its seeds, its table and its options. */
 
 import t from "tap";
 import { parse } from "yaml";
