@@ -1,8 +1,8 @@
 /** The checks that are not tests: format and lint, promises, tidy, types on both compilers.
  *  Each is a tool run as its own process by the runtime that runs the gate. */
 
-import { existsSync, readdirSync } from "node:fs";
-import { join, sep } from "node:path";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { basename, join, sep } from "node:path";
 import { CACHE } from "../../node/command/paths.ts";
 import { OWN_RUNTIME, PROJECT_ROOT, type Runtime, scriptArgs } from "../../node/command/runtimes.ts";
 import { CANARY } from "../../simulator/mutants/canary.ts";
@@ -28,6 +28,12 @@ export interface Check {
 const ADAPTER_FOLDERS = ["storage", "p2p", "node", "modules", "client", "simulator", "testnet", "scripts"];
 /** Chaos scenarios on real processes. The quick gate's covers messages; these cover connections, processes and a changing validator set. */
 const LONG_SCENARIOS = ["broken_connections", "one_key_twice", "members_partition"];
+/** The projects of these folders have the same options, without the types of any runtime. One program checks what they share only once.
+ *  `crypto` stays apart, because the types of sodium-native would bring Node's into the others. */
+const PURE_PROJECT = "scripts/gate/tsconfig.pure.json";
+/** Compilers and simulations make much short-lived garbage, and need a tenth less time with a large young generation. */
+const LARGE_HEAP_SCRIPTS = /\/(tsc|eslint\.js|tidy\.ts|simulate\.ts)$/;
+const LARGE_HEAP_FLAGS = OWN_RUNTIME === "node" ? ["--min-semi-space-size=64", "--max-semi-space-size=64"] : [];
 /** A slice takes about a minute. */
 const MUTANT_SLICES = 48;
 
@@ -38,7 +44,7 @@ export function listChecks(deno: Runtime | undefined): Check[] {
     group,
     gate: "quick",
     command: process.execPath,
-    args: scriptArgs(OWN_RUNTIME, script, args),
+    args: [...(LARGE_HEAP_SCRIPTS.test(script) ? LARGE_HEAP_FLAGS : []), ...scriptArgs(OWN_RUNTIME, script, args)],
   });
   const tsc = (name: string, folder: string): Check => {
     const cache = join(CACHE, "types", `${name.replace(/\W/g, "_")}.tsbuildinfo`);
@@ -53,6 +59,7 @@ export function listChecks(deno: Runtime | undefined): Check[] {
     ...simulations(tool),
     ...mutantSlices(tool).map(long),
     ...packageChecks(tool).map(long),
+    tsc("tsc consensus, engine, ledger and types", PURE_PROJECT),
     ...nestedProjects().map((folder) => tsc(`tsc ${folder}`, folder)),
   ];
   if (deno !== undefined) {
@@ -146,12 +153,18 @@ function sourceFolders(): string[] {
   return [...folders.filter((name) => name !== "test" && name !== "modules"), ...ofModules];
 }
 
-/** Each pure folder has its own TypeScript project, without the types of any runtime. */
+/** The folders with a TypeScript project of their own, unless the pure project has them. */
 function nestedProjects(): string[] {
   const folders = readdirSync(PROJECT_ROOT, { withFileTypes: true }).filter(
     (entry) => entry.isDirectory() && entry.name !== "node_modules",
   );
-  return [...folders.map((entry) => entry.name), "client/dashboard"].filter((name) =>
-    existsSync(join(PROJECT_ROOT, name, "tsconfig.json")),
+  const pure = pureFolders();
+  return [...folders.map((entry) => entry.name), "client/dashboard"].filter(
+    (name) => existsSync(join(PROJECT_ROOT, name, "tsconfig.json")) && !pure.includes(name),
   );
+}
+
+export function pureFolders(): string[] {
+  const { include } = JSON.parse(readFileSync(join(PROJECT_ROOT, PURE_PROJECT), "utf8")) as { include: readonly string[] };
+  return include.map((path) => basename(path));
 }

@@ -24,18 +24,21 @@ function examplesOf(command: Command): readonly string[] {
   return help.split("\nExamples:\n")[1]?.match(/(?<=^ {2}sealstone ).*/gm) ?? [];
 }
 
-/** The name of the command that would run. */
-function read(line: string): string | undefined {
+/** Returns a function that names the command that a line would run. commander resets the options before each line. */
+function createReader(): (line: string) => string | undefined {
   const program = createProgram({ exitCode: 0 }, [], OF_MODULES);
   const ran: string[] = [];
   for (const leaf of leavesOf(program)) leaf.action(() => void ran.push(leaf.name()));
-  const words = Array.from(line.matchAll(/"([^"]*)"|\S+/g), ([word, quoted]) => quoted ?? word);
-  program.parse(words, { from: "user" });
-  return ran[0];
+  return (line) => {
+    const words = Array.from(line.matchAll(/"([^"]*)"|\S+/g), ([word, quoted]) => quoted ?? word);
+    program.parse(words, { from: "user" });
+    return ran.splice(0)[0];
+  };
 }
 
 t.test("sealstone: each command has examples, which it takes as they are and with --json", async (t) => {
   const leaves = leavesOf(createProgram({ exitCode: 0 }, [], OF_MODULES));
+  const read = createReader();
   t.ok(leaves.length >= 18);
   for (const leaf of leaves) {
     const lines = examplesOf(leaf).flatMap((line) => [line, `${line} --json`]);

@@ -1,9 +1,10 @@
 /** The quick gate and the long one, over the test files and checks that there are. */
 
+import { readFileSync } from "node:fs";
 import { dirname } from "node:path";
 import t from "tap";
 import { manualPages } from "../../../scripts/docs/blocks.ts";
-import { listChecks } from "../../../scripts/gate/checks.ts";
+import { listChecks, pureFolders } from "../../../scripts/gate/checks.ts";
 import { readDurations } from "../../../scripts/gate/durations.ts";
 import { findNpm } from "../../../scripts/gate/npm.ts";
 import { readTestOptions } from "../../../scripts/gate/options.ts";
@@ -55,6 +56,12 @@ t.test("listChecks: the quick gate has lint, house rules, types, seeds and a clu
   const quick = listChecks(undefined).filter(({ gate }) => gate === "quick");
   t.strictSame(new Set(quick.map(({ group }) => group)), new Set(["lint", "tidy", "types", "simulate"]));
   t.ok(quick.some(({ args }) => args.some((word) => word.endsWith("chaos.ts"))));
+});
+
+t.test("pureFolders: their own projects are all the same, so one program can check them", async (t) => {
+  const projectOf = (folder) => JSON.parse(readFileSync(new URL(`../../../${folder}/tsconfig.json`, import.meta.url), "utf8"));
+  for (const folder of pureFolders()) t.strictSame(projectOf(folder), projectOf("types"), folder);
+  t.strictSame(projectOf("types").compilerOptions.types, []);
 });
 
 t.test("selectJobs: --all has every check, and every file on both runtimes, once", async (t) => {
