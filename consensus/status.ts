@@ -53,10 +53,11 @@ function awaitedVotes(machine: Machine, first: ConsensusStatus["waitingFor"]): A
   return { kind, view, from, ...(rejecters.length > 0 && { rejecters }) };
 }
 
-function awaitedKindOf({ records, view, keeping }: Machine): AwaitedVotes["kind"] {
+/** Keeps of others show that they voted and cannot time out, also where we find their block invalid and keep nothing. */
+function awaitedKindOf({ records, view, keeping, votes }: Machine): AwaitedVotes["kind"] {
   const { hasTimedOut, isVoteFast } = records.get(view);
   if (!hasTimedOut) return isVoteFast ? "fastVote" : "vote";
-  return isVoteFast || (keeping?.kept.size ?? 0) > 0 ? "keep" : "timeout";
+  return isVoteFast || (keeping?.kept.size ?? 0) > 0 || votes.ballots("keep", view).length > 0 ? "keep" : "timeout";
 }
 
 function waiting(machine: Machine, first: ConsensusStatus["waitingFor"]): Pick<ConsensusStatus, "waitingFor" | "awaitedTimeMs"> {

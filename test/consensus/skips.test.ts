@@ -79,6 +79,14 @@ t.test("FF16: a validator that timed out joins, only if it finds the block inval
   t.same(signedAfter({ verdict: false, rejections: [1], revision: 1 }), ["timeout", "rejection", "skip"]);
 });
 
+t.test("status: a validator that finds a kept block invalid, shows who keeps it", async (t) => {
+  const driver = fastDriver();
+  driver.bodies = false;
+  driver.offer(A);
+  for (const validator of [1, 2]) for (const kind of ["fastVote", "keep"]) driver.vote(validator, ballotOf(kind, A));
+  t.same(driver.core.status.awaitedVotes, { kind: "keep", view: 1, from: [1, 2] });
+});
+
 t.test("FF17: a quorum of skips is the TC, and ours is repeated until then", async (t) => {
   const driver = send(restartedVoter(), { ...ALL, skips: [1] });
   driver.advance(CONFIG.resendMs);

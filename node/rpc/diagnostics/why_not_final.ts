@@ -115,13 +115,14 @@ export function whyNotFinal(view: FinalityView): string | null {
 }
 
 /** FF13: validators that disagree on a fast block halt the chain. */
-const KEEP_ADVICE = "If this lasts, those are down, cut off, or reject the block: compare their logs and versions";
+const HALT_RUNBOOK = 'see "After a halt" in the manual';
+const KEEP_ADVICE = `If this lasts, those are down, cut off, or reject the block: compare their logs and versions; ${HALT_RUNBOOK}`;
 
 /** FF16, FF17: the block's voters have changed their verdict, and the view waits for the others. */
 function rejectionMessage({ weights }: FinalityView, rejecters: readonly number[]): string {
   const missing = weights.flatMap((_, index) => (rejecters.includes(index) ? [] : [index]));
   const rest = missing.length === 0 ? "" : `, not yet by ${names(missing)}`;
-  const advice = 'If this lasts, restart all validators with the corrected release; see "After a halt" in the manual\'s "Fast finality"';
+  const advice = `If this lasts, restart all validators with the corrected release; ${HALT_RUNBOOK}`;
   return `its fast block is rejected by ${names(rejecters)}${rest}. ${advice}`;
 }
 
