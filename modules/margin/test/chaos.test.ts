@@ -21,7 +21,7 @@ function run(scenario) {
     },
   });
   const { violation } = runScenario(scenario, { modules: modules.map((each) => (each.name === "margin" ? observed(each) : each)) });
-  const { active } = ledgers[0].modules;
+  const active = ledgers[0].modules.active.filter(({ api }) => api.name !== "revision");
   const totals = active.at(-1).query("totals", {}).output.assets[0];
   return { violation, active: active.map(({ api, fromHeight }) => [api.name, api.version, fromHeight > 0]), totals };
 }

@@ -18,7 +18,7 @@ t.test("X51, X53: activated by a plan, swaps and dividends go on through a state
   const { scenario } = findScenario("settlement_state_sync");
   const { violation } = runScenario(scenario, { modules: modules.map((each) => (each.name === "settlement" ? observed(each) : each)) });
   t.equal(violation, undefined);
-  const active = ledgers[0].modules.active.at(-1);
+  const active = ledgers[0].modules.active.find(({ api }) => api.name === "settlement");
   const { swapped, dividends } = active.query("status", {}).output;
   t.ok(active.fromHeight > 0 && swapped >= 10 && dividends >= 2, `${swapped} swaps and ${dividends} dividends`);
 });
