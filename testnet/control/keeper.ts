@@ -106,7 +106,7 @@ async function keep(options: KeeperOptions, testnetDirectory: TestnetDirectory, 
         isHealthy: testnet.isHealthy,
         control: {
           token: group?.dashboardToken ?? randomBytes(32).toString("hex"),
-          strategies: STRATEGIES.filter((name) => name !== "scheduled").map(typedName),
+          strategies: STRATEGIES.filter((name) => name !== "scheduled" && name !== "uncheckedBatches").map(typedName),
           perform: performWords,
         },
       });
