@@ -1,5 +1,5 @@
 /** Chooses a block's open transactions from the open pool and the batches together.
- *  M4 They are taken in order of arrival.
+ *  M4 They are taken in order of arrival. The one that a validator passes on to a late leader is the first of that order (M9).
  *  SP5 Each author, and the open pool as one more, first gets an equal part of the block. The rest of the block goes to what was passed over. */
 
 import type { ParsedTransaction } from "../../types/application.ts";

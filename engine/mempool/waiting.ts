@@ -1,6 +1,7 @@
 /** What waits in the pools, as admission control needs to know it (W1). */
 
 import type { Waiting } from "./batch_rows.ts";
+import type { Pooled } from "./selection.ts";
 
 /** `count` and `bytes` are those of all open transactions that are held and not executed yet. */
 export interface OpenWaiting extends Readonly<Waiting> {
@@ -10,4 +11,16 @@ export interface OpenWaiting extends Readonly<Waiting> {
   readonly ownDeferred?: Readonly<Waiting> | undefined;
   /** W9: each other validator's batches, without what is deferred. Undefined at a node that cannot tell its peers' transactions apart. */
   readonly peers?: readonly Readonly<Waiting>[] | undefined;
+}
+
+/** M7, M8: keeps track of what is deferred. The replica implements it, since that takes the application's state. */
+export interface BacklogTracker {
+  readonly waiting: OpenWaiting;
+  /** Whether `noteArrival` does anything. */
+  readonly isAlert: boolean;
+  /** Call it for each transaction that has begun to wait. */
+  noteArrival(pooled: Pooled, origin: { readonly isOwn: boolean }): void;
+  /** Call it after execution, when the pools have lost what was executed. */
+  noteExecuted(): void;
+  hasTooManyDeferred(sender: string): boolean;
 }

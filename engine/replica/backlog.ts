@@ -7,7 +7,7 @@ import { Height } from "../../types/ids.ts";
 import { MEMBER_BLOCK_TRANSACTIONS_MAX } from "../../types/members/members.ts";
 import type { Waiting } from "../mempool/batch_rows.ts";
 import { type Pooled, selectOpen } from "../mempool/selection.ts";
-import type { OpenWaiting } from "../mempool/waiting.ts";
+import type { BacklogTracker, OpenWaiting } from "../mempool/waiting.ts";
 import { createSolvency, type Solvency } from "./builders/promises.ts";
 import type { Context } from "./context.ts";
 import { createGasBudget } from "./offer_flow.ts";
@@ -37,7 +37,7 @@ interface Survey {
   executionCount: number;
 }
 
-export class Backlog {
+export class Backlog implements BacklogTracker {
   readonly #context: () => Context;
   #survey: Survey | undefined;
   /** Executions since a transaction was last deferred. */
@@ -54,12 +54,10 @@ export class Backlog {
     return { ...batches.total, deferred: survey?.deferred, ownDeferred: survey?.ownDeferred, peers: isObserver ? undefined : peers };
   }
 
-  /** Whether `noteArrival` does anything. */
   get isAlert(): boolean {
     return this.#calmCount < ALERT_EXECUTIONS;
   }
 
-  /** Call it for each transaction that has begun to wait. */
   noteArrival(pooled: Pooled, { isOwn }: { readonly isOwn: boolean }): void {
     if (!this.isAlert) return;
     const survey = this.#survey ?? this.#begin();
@@ -68,7 +66,6 @@ export class Backlog {
     if (++survey.arrivalCount > this.#context().config.pool.countMax) this.#walk();
   }
 
-  /** Call it after execution, when the pools have lost what was executed. */
   noteExecuted(): void {
     const survey = this.#survey;
     this.#calmCount++;

@@ -14,7 +14,7 @@ import type { Writable } from "../../types/writable.ts";
 import type { BatchPool } from "../mempool/batch_pool.ts";
 import type { OpenPool } from "../mempool/open_pool.ts";
 import type { UrgentPool } from "../mempool/urgent_pool.ts";
-import type { Backlog } from "./backlog.ts";
+import type { BacklogTracker } from "../mempool/waiting.ts";
 import type { Blocks } from "./blocks/blocks.ts";
 import type { ParseTransaction } from "./blocks/bodies.ts";
 import type { FinalPosition } from "./blocks/execution.ts";
@@ -52,7 +52,7 @@ export interface Context {
   readonly pool: OpenPool;
   readonly batches: BatchPool;
   readonly urgent: UrgentPool;
-  readonly backlog: Backlog;
+  readonly backlog: BacklogTracker;
   readonly blocks: Blocks;
   readonly republisher: Republisher;
   readonly consensus: Consensus;
