@@ -29,7 +29,6 @@ export interface MemoryStore extends Store {
   saveNow(durable: Durable): void;
   /** `saveSnapshot` without a promise. */
   saveSnapshotNow(snapshot: ReplicaSnapshot): void;
-  replaceOperationsNow(operations: readonly OperationEntry[]): void;
   /** `adopt` without a promise. */
   adoptNow(history: AdoptedHistory): void;
   /** Prunes the history below `height`. Tests call it directly, since this store has no file sizes to trigger pruning. */
@@ -133,10 +132,6 @@ class MemoryStoreTwin implements MemoryStore {
   }
 
   async replaceOperations(operations: readonly OperationEntry[]): Promise<void> {
-    this.replaceOperationsNow(operations);
-  }
-
-  replaceOperationsNow(operations: readonly OperationEntry[]): void {
     this.#requireOpen();
     checkReplaced(operations, contextOf(this.#disk));
     for (const entry of operations) this.#disk.operations.set(entry.height, entry);

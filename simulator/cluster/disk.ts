@@ -136,7 +136,8 @@ export function createSimulatedDisk(identity: StoreIdentity): SimulatedDisk {
       const replacing = (old: OperationEntry): OperationEntry => operations.find(({ height }) => height === old.height) ?? old;
       log = log.map((durable) => ({ ...durable, operations: durable.operations.map(replacing) }));
       taken = taken.filter((snapshot) => operations.every(({ height }) => height > snapshot.height));
-      store.replaceOperationsNow(operations);
+      // The memory store has replaced them when the call returns.
+      void store.replaceOperations(operations);
     },
     saveSnapshot(snapshot) {
       store.saveSnapshotNow(snapshot);

@@ -79,11 +79,6 @@ t.test("whyNotFinal: each state of a node, one message that says who has to act"
       /weight 2 of the 3 needed voted, not yet v2, v3/,
     ],
     ["keeps", view({ waitingFor: "timeouts", awaitedVotes: observed("keep", 0, 1) }), /signed a keep, not yet v2, v3.* reject the block/],
-    [
-      "rejections",
-      view({ waitingFor: "timeouts", awaitedVotes: { ...observed("keep", 0, 1), rejecters: [0, 2, 3] } }),
-      /rejected by v0, v2, v3, not yet by v1.* "After a halt"/,
-    ],
     ["idle", view({ waitingFor: "idle" }), null],
     ["idle without peers", view({ waitingFor: "idle" }, { connected: new Set() }), null],
     [
@@ -206,4 +201,9 @@ t.test("quorumWeight: every total up to 300, is the smallest weight that isQuoru
     totals.filter((total) => !isSmallest(quorumWeight(total), total)),
     [],
   );
+});
+
+t.test("FF16: whyNotFinal: names who has not rejected a fast block yet, and the runbook", async (t) => {
+  const awaitedVotes = { ...observed("keep", 0, 1), rejecters: [0, 2, 3] };
+  t.match(whyNotFinal(view({ waitingFor: "timeouts", awaitedVotes })), /rejected by v0, v2, v3, not yet by v1.* "After a halt"/);
 });
