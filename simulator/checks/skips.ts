@@ -1,5 +1,6 @@
 /** FF16, FF17: after a fast vote, an honest validator signs a rejection or a skip only if its latest verdict on that block is negative.
- *  Its skip also needs the rejections of all validators, or a stored proof that the block is beaten. */
+ *  Its skip also needs the rejections of all validators, or a stored proof that the block is beaten. R17: finding its own rejection or skip
+ *  in a message does not stop its signing. */
 
 import { isRejection, namesBlock } from "../../types/votes/skip.ts";
 import type { FactOf } from "../trace/facts.ts";
@@ -29,17 +30,25 @@ export function createSkipsChecker(cluster: CheckedCluster): Checker {
     return accuse(atUs, [validator], `${what}, which is neither beaten nor rejected by all.`);
   }
 
+  function onSaved({ atUs, validator, durable: { beaten = [], stop } }: FactOf<"saved">): Violation | undefined {
+    for (const { ballot } of beaten) {
+      const own = votes.get(`${validator} ${ballot.view}`);
+      if (own?.blockHash === ballot.blockHash) own.isBeaten = true;
+    }
+    if (stop?.type !== "stopped" || !cluster.honest.has(validator) || !rejecters.get(stop.stop.view)?.has(validator)) return undefined;
+    return accuse(
+      atUs,
+      [validator],
+      `Validator ${validator} stops signing because of view ${stop.stop.view}, whose block it has rejected.`,
+    );
+  }
+
   return {
     invariant: "signedOnce",
     interests: ["signedVote", "validated", "saved"],
     observe(fact) {
       if (fact.type === "validated") refused.set(`${fact.validator} ${fact.blockHash}`, ["invalid", "tooMuchGas"].includes(fact.verdict));
-      if (fact.type === "saved") {
-        for (const { ballot } of fact.durable.beaten ?? []) {
-          const own = votes.get(`${fact.validator} ${ballot.view}`);
-          if (own?.blockHash === ballot.blockHash) own.isBeaten = true;
-        }
-      }
+      if (fact.type === "saved") return onSaved(fact);
       return fact.type === "signedVote" ? onSigned(fact) : undefined;
     },
   };
