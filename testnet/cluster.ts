@@ -17,7 +17,7 @@ import { TOKEN_VARIABLE } from "./control/token.ts";
 import { type RunDirectory, writeApplicationFile } from "./directory.ts";
 import { onSmallDisk } from "./disk/small_disk.ts";
 import type { Watch } from "./facts/watches.ts";
-import { launcherOf } from "./launcher_program.ts";
+import { hasModules, launcherOf } from "./launcher_program.ts";
 import type { TestnetModule } from "./module_testnet.ts";
 import { activationPlanOf, type GivenParameters, withPlanned } from "./modules/activation.ts";
 import type { ApplicationName, GivenChain, NetworkFiles, NetworkPlan, Route } from "./network_files.ts";
@@ -183,6 +183,7 @@ export function createCluster(options: ClusterOptions): Cluster {
     ]);
     const [{ suite: bls }, sealing] = await Promise.all([loadBlsSuite(), loadSealingSuite()]);
     const { validators, builders: builderCount, takesBids, application, accounts } = options;
+    const checkout = options.checkoutOf?.(0);
     const files = await writeNetworkFiles({
       directory: path,
       validators,
@@ -200,7 +201,8 @@ export function createCluster(options: ClusterOptions): Cluster {
       shardWorkers: options.shardWorkers,
       parameters: {
         ...{ ...parametersFor(application, builderCount), ...options.timing },
-        ...(options.checkoutOf === undefined ? {} : (await import("../types/genesis.ts")).FIRST_RULES_PARAMETERS),
+        // The checkout may be of release 0.1.0, which knows only these rules.
+        ...(checkout === undefined || hasModules(checkout) ? {} : (await import("../types/genesis.ts")).FIRST_RULES_PARAMETERS),
       },
       chain: options.chain,
       devName: options.devName,

@@ -7,7 +7,10 @@ const LAUNCHER = "scripts/programs/launcher.ts";
 /** Releases without modules run this file directly. */
 const OLDER_LAUNCHER = "testnet/launcher.ts";
 
+/** Whether the checkout is of release 0.3.0 or a later one, which has modules and fast finality. */
+export const hasModules = (checkout: string): boolean => existsSync(join(checkout, LAUNCHER));
+
 /** Relative to `checkout`, which is the folder of another release; without one, to this project. */
 export function launcherOf(checkout?: string): string {
-  return checkout === undefined || existsSync(join(checkout, LAUNCHER)) ? LAUNCHER : OLDER_LAUNCHER;
+  return checkout === undefined || hasModules(checkout) ? LAUNCHER : OLDER_LAUNCHER;
 }

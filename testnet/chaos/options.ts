@@ -8,6 +8,7 @@ import { REVISION_OPTION, type RevisionChoice, revisionChoiceOf } from "../../no
 import type { RuntimeChoice } from "../../node/command/runtimes.ts";
 import type { LoadedChoice } from "../../simulator/modules/choice.ts";
 import { MODULE_OPTIONS, type ModuleOptions, moduleOptionsOf } from "../../simulator/modules/choice_options.ts";
+import { hasModules } from "../launcher_program.ts";
 import type { TestnetModule } from "../module_testnet.ts";
 
 export const DRIVERS = ["process", "simulated"] as const;
@@ -119,8 +120,8 @@ export function parseChaosOptions(args: readonly string[], ownRuntime: "node" | 
   const runtime = choiceOf(values.runtime, { name: "--runtime", allowed: ["node", "deno", "mixed"], fallback: ownRuntime });
   if (values.from !== undefined && (values.application ?? values.module) !== undefined)
     throw usage("--application and --module do not go with --from: the older release cannot run them");
-  if (values.from !== undefined && values.finality === "fast")
-    throw usage("--finality fast does not go with --from: the older release lacks it");
+  if (values.from !== undefined && values.finality === "fast" && !hasModules(values.from))
+    throw usage(`--finality fast needs a checkout of release 0.3.0 or later, and --from ${values.from} is none`);
   const revision = revisionChoiceOf(values);
   if (values.from !== undefined && (revision.revision ?? 0) > 0) throw usage("--from needs --revision 0, which is its default");
   const chosen = {
