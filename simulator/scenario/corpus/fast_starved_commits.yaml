@@ -3,7 +3,7 @@
 # yaml-language-server: $schema=../scenario.schema.json
 version: 1
 name: fast_starved_commits
-seed: 1
+seed: 35201
 validators: 4
 application: "null"
 finality: fast

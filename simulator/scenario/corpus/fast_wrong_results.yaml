@@ -3,7 +3,7 @@
 # yaml-language-server: $schema=../scenario.schema.json
 version: 1
 name: fast_wrong_results
-seed: 1
+seed: 35202
 revision: 0
 validators: 4
 application: "null"

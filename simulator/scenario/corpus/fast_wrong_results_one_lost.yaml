@@ -3,7 +3,7 @@
 # yaml-language-server: $schema=../scenario.schema.json
 version: 1
 name: fast_wrong_results_one_lost
-seed: 1
+seed: 35203
 validators: 7
 application: "null"
 finality: fast
