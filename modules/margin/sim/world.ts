@@ -7,6 +7,7 @@ import { plannedMarketsOf } from "../../../crypto/planned_markets.ts";
 import { plannedModuleOf } from "../../../crypto/table_proof.ts";
 import { createLedger, type Ledger } from "../../../ledger/ledger.ts";
 import type { ActiveModule, ModuleState, ValuesOf } from "../../../ledger/modules/interface.ts";
+import { pairHasher } from "../../../simulator/cluster/pair_hasher.ts";
 import type { ExecutableBlock, ExecutionResult, ParsedTransaction } from "../../../types/application.ts";
 import { asciiBytes, toHex } from "../../../types/bytes.ts";
 import { FIRST_RULES_PARAMETERS, type Genesis } from "../../../types/genesis.ts";
@@ -129,9 +130,9 @@ export class MarginWorld {
 
   /** Another ledger of this chain, at its beginning. */
   create(): Ledger {
-    const { limits, state = marginWithLimits({ ...MARGIN_LIMITS, ...limits }), hasher, suites, later = [] } = this.#options;
+    const { limits, state = marginWithLimits({ ...MARGIN_LIMITS, ...limits }), hasher = pairHasher, suites, later = [] } = this.#options;
     const modules = [marketsState, venueState, oraclesState, state, ...later.map((each) => each.state)];
-    return createLedger({ genesis: this.genesis, chainId: chainIdOf(this.genesis), modules, suites, ...(hasher && { hasher }) });
+    return createLedger({ genesis: this.genesis, chainId: chainIdOf(this.genesis), modules, suites, hasher });
   }
 
   /** Adds a twin that starts from a snapshot, as after a restart or state sync. */

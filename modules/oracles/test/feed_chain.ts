@@ -1,6 +1,7 @@
 /** The oracles on the real ledger, with the modules that they need. */
 
 import { accountAt, openModuleChain } from "../../../ledger/modules/test_chain.ts";
+import { pairHasher } from "../../../simulator/cluster/pair_hasher.ts";
 import { encodePrices, encodeReporters } from "../../../types/oracles/feeds.ts";
 import { encodeKeys } from "../../../types/venue/announcement.ts";
 import { state as markets } from "../../markets/state/index.ts";
@@ -12,11 +13,14 @@ export const reporterIds = (count) => Array.from({ length: count }, (_, index) =
 
 /** The account "venue" is the venue's only key. Reporters are named by their index. */
 export function openFeedChain({ reporters = 4, feeds = "BTC/USD:2", delayMs = 0, oracles = state } = {}) {
-  const chain = openModuleChain([
-    { state: markets },
-    { state: venue, parameters: { keys: encodeKeys([accountAt(0)]), threshold: 1, guardian: accountAt(0), delayMs } },
-    { state: oracles, parameters: { reporters: encodeReporters(reporterIds(reporters)), feeds } },
-  ]);
+  const chain = openModuleChain(
+    [
+      { state: markets },
+      { state: venue, parameters: { keys: encodeKeys([accountAt(0)]), threshold: 1, guardian: accountAt(0), delayMs } },
+      { state: oracles, parameters: { reporters: encodeReporters(reporterIds(reporters)), feeds } },
+    ],
+    { hasher: pairHasher },
+  );
   for (const name of ["venue", ...Array.from({ length: 20 }, (_, index) => `${index}`)]) chain.account(name);
   const report = (index, price, { feed = 1, timeMs = chain.timeMs } = {}) =>
     chain.as(`${index}`).report({ timeMs, prices: encodePrices([{ feed, price }]) });

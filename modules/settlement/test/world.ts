@@ -6,6 +6,7 @@ import { admitAsset, openMarket, openSubaccount } from "../../../client/market_o
 import { openAccount, registerAsset, transfer } from "../../../client/operations.ts";
 import { createLedger } from "../../../ledger/ledger.ts";
 import { openModuleChain } from "../../../ledger/modules/test_chain.ts";
+import { pairHasher } from "../../../simulator/cluster/pair_hasher.ts";
 import { marketsOf, state as marketsState } from "../../markets/state/index.ts";
 import { slotsOf } from "../../oracles/sim/slots.ts";
 import { settlement } from "../api.ts";
@@ -24,13 +25,13 @@ export const CASH = 10n ** 9n;
 export function openWorld({ limits = {}, earlier = [], hasTwin = false, parameters = {} } = {}) {
   const state = settlementWithLimits({ ...SETTLEMENT_LIMITS, ...limits });
   const modules = [{ state: marketsState }, ...earlier, { state, parameters: { ...PARAMETERS, ...parameters } }];
-  const chain = openModuleChain(modules);
+  const chain = openModuleChain(modules, { hasher: pairHasher });
   const { ledger, account } = chain;
   const follower = createFollower({ ledger, feeAsset: FEE }, ["venue", "issuer", ...PEOPLE].map(account));
   const world = { chain, account, events: [], isModelled: true };
   const execute = ledger.execute;
   const twin = hasTwin
-    ? createLedger({ genesis: chain.genesis, chainId: ledger.chainId, modules: modules.map((each) => each.state) })
+    ? createLedger({ genesis: chain.genesis, chainId: ledger.chainId, modules: modules.map((each) => each.state), hasher: pairHasher })
     : undefined;
   ledger.execute = (block) => {
     if (twin !== undefined && ledger.height > 0) assert.ok(twin.restore(ledger.snapshot()));
