@@ -35,7 +35,8 @@ async function main(args: readonly string[]): Promise<number> {
   const deno = findRuntime("deno");
   const runtimes = [findRuntime("node"), deno].filter((runtime) => runtime !== undefined);
   const catalogue = { checks: listChecks(deno), files: findTestFiles(), runtimes, durations: readDurations() };
-  if (!options.isRecording) return runGate(catalogue, options);
+  const turn = options.budgetSeconds === undefined ? undefined : (options.turn ?? turnOf(PROJECT_ROOT));
+  if (!options.isRecording) return runGate(catalogue, { ...options, turn });
   const names = catalogue.files.flatMap((file) => [`node ${file}`, `deno ${file}`]);
   for (const line of recordDurations([...names, ...catalogue.checks.map(({ name }) => `check ${name}`)])) print(line);
   return EXIT_CODES.ok;
@@ -102,9 +103,9 @@ async function runJobs(jobs: readonly Job[], options: Options, progress?: Progre
 }
 
 function budgetOf({ budgetSeconds: seconds, turn, workers }: Options): Budget | undefined {
-  if (seconds === undefined) return undefined;
+  if (seconds === undefined || turn === undefined) return undefined;
   const rotationSecondsMin = Math.min(seconds, ROTATION_SECONDS_MIN);
-  return { seconds, rotationSecondsMin, cores: workers.count, turn: turn ?? turnOf(PROJECT_ROOT), changed: changedPaths(PROJECT_ROOT) };
+  return { seconds, rotationSecondsMin, cores: workers.count, turn, changed: changedPaths(PROJECT_ROOT) };
 }
 
 function openProgressOf(runtimes: readonly Runtime[]): Progress {

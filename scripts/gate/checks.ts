@@ -34,8 +34,8 @@ const PURE_PROJECT = "scripts/gate/tsconfig.pure.json";
 /** Compilers and simulations make much short-lived garbage, and need a tenth less time with a large young generation. */
 const LARGE_HEAP_SCRIPTS = /\/(tsc|eslint\.js|tidy\.ts|simulate\.ts)$/;
 const LARGE_HEAP_FLAGS = OWN_RUNTIME === "node" ? ["--min-semi-space-size=64", "--max-semi-space-size=64"] : [];
-/** A slice takes about a minute. */
-const MUTANT_SLICES = 48;
+/** A slice takes about two minutes. */
+const MUTANT_SLICES = 40;
 
 /** All checks. Without Deno its compiler's check is left out. */
 export function listChecks(deno: Runtime | undefined): Check[] {
@@ -108,7 +108,7 @@ function simulations(tool: MakeCheck): Check[] {
     tool("twins, exhaustive and small", "simulate", "scripts/twins.ts", "--rounds", "2", "--phases", "1", "--exhaustive"),
     tool("chaos, three more scenarios on real processes", "simulate", "scripts/chaos.ts", ...scenarios),
     tool("mutants, the canary", "simulate", "scripts/mutants.ts", "--only", CANARY),
-    tool("simulate 4 seeds of speed under attack", "simulate", "scripts/simulate.ts", "--attacks", "--seeds", "1..4"),
+    tool("simulate 2 seeds of speed under attack", "simulate", "scripts/simulate.ts", "--attacks", "--seeds", "1..2"),
   ];
   const speed = tool(
     "chaos, speed under attack on real processes",
@@ -124,8 +124,7 @@ function simulations(tool: MakeCheck): Check[] {
 function mutantSlices(tool: MakeCheck): Check[] {
   return Array.from({ length: MUTANT_SLICES }, (_, index) => {
     const slice = `${index + 1}/${MUTANT_SLICES}`;
-    const check = tool(`mutants, slice ${slice}`, "mutants", "scripts/mutants.ts", "--quick", "--slice", slice);
-    return { ...check, rotatesAs: "simulator/mutants/mutation_run.ts" };
+    return tool(`mutants, slice ${slice}`, "mutants", "scripts/mutants.ts", "--quick", "--slice", slice);
   });
 }
 

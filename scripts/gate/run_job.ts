@@ -31,13 +31,14 @@ export interface JobRun {
   readonly signal: AbortSignal;
 }
 
-/** These end a process that hangs. A batch has as long as one file. */
+/** These end a process that hangs. A file or batch gets DEADLINE_FACTOR times its recorded duration if that is more. */
 const FILE_DEADLINE_MS = 480_000;
 const CHECK_DEADLINE_MS = 2_100_000;
+const DEADLINE_FACTOR = 8;
 const DENO_PRELOAD = "test/support/deno_tap.ts";
 const BATCH_PROCESS = "scripts/gate/batch_process.ts";
 
-export async function runJob({ work, hasPeers }: Job, { endMs, report: onOutcome, signal }: JobRun): Promise<void> {
+export async function runJob({ work, hasPeers, seconds }: Job, { endMs, report: onOutcome, signal }: JobRun): Promise<void> {
   if (signal.aborted) return;
   const report = (outcome: Outcome): void => (signal.aborted ? undefined : onOutcome(outcome));
   const start = (command: string, args: readonly string[], deadlineMs: number, batch?: readonly string[]): Promise<ProcessResult> => {
@@ -46,10 +47,11 @@ export async function runJob({ work, hasPeers }: Job, { endMs, report: onOutcome
   };
   if (work.type === "check") return report(outcomeOfCheck(work.check, await start(work.check.command, work.check.args, CHECK_DEADLINE_MS)));
   const { runtime } = work;
+  const fileDeadlineMs = Math.max(FILE_DEADLINE_MS, DEADLINE_FACTOR * seconds * 1_000);
   const rest = [...work.files];
   // A process ends early after a file that fails, crashes, hangs or changes its surroundings.
   while (rest.length > 1) {
-    const batch = await start(runtime.executable, argsOf(runtime.name, BATCH_PROCESS), FILE_DEADLINE_MS, rest);
+    const batch = await start(runtime.executable, argsOf(runtime.name, BATCH_PROCESS), fileDeadlineMs, rest);
     const parts = splitBatch(batch);
     const [first = ""] = rest;
     if (parts.length === 0) parts.push({ ...batch, file: first });
@@ -58,7 +60,7 @@ export async function runJob({ work, hasPeers }: Job, { endMs, report: onOutcome
     rest.splice(0, parts.length);
   }
   for (const file of rest)
-    report(outcomeOfFile(runtime, file, await start(runtime.executable, argsOf(runtime.name, file), FILE_DEADLINE_MS), 0));
+    report(outcomeOfFile(runtime, file, await start(runtime.executable, argsOf(runtime.name, file), fileDeadlineMs), 0));
 }
 
 function argsOf(runtime: RuntimeName, file: string): string[] {

@@ -29,15 +29,16 @@ const CHECK_GROUPS: Readonly<Record<Part, readonly CheckGroup[]>> = {
 /** Tasks named in `done` are left out. */
 export function selectJobs(
   { checks, files, runtimes, durations }: Catalogue,
-  { gate, only, filters, budgetSeconds }: Pick<Options, "gate" | "only" | "filters" | "budgetSeconds">,
+  { gate, only, filters, turn }: Pick<Options, "gate" | "only" | "filters" | "turn">,
   done: ReadonlySet<string> = new Set(),
 ): Job[] {
   const isWhole = only.length === 0;
   const groups = only.flatMap((part) => CHECK_GROUPS[part]);
-  // The planted bugs would double the time of a whole long gate.
-  const isWholeLong = gate === "long" && isWhole && budgetSeconds === undefined;
+  // The planted bugs take as long as all long tests and pages together. So they rotate apart from those, one slice in each turn.
+  const slices = checks.filter(({ group }) => group === "mutants");
+  const ofTurn = turn === undefined ? undefined : slices[turn % slices.length];
   const chosenChecks = checks
-    .filter((check) => !isWholeLong || check.group !== "mutants")
+    .filter((check) => gate !== "long" || !isWhole || !slices.includes(check) || check === ofTurn)
     .filter((check) => (isWhole && filters.length === 0) || groups.includes(check.group))
     .filter((check) => (gate === undefined || check.gate === gate) && !done.has(`check ${check.name}`));
   const matching = files.filter((file) => filters.length === 0 || filters.some((filter) => file.includes(filter)));
@@ -56,8 +57,8 @@ export function selectJobs(
 export const namesOf = (jobs: readonly Job[]): string[] => jobs.flatMap(({ tasks }) => tasks.map(({ name }) => name));
 
 /** What a whole gate leaves to the next larger command. */
-export function describeRest(catalogue: Catalogue, { gate, budgetSeconds }: Options): string {
-  const namesIn = (of: Options["gate"]): string[] => namesOf(selectJobs(catalogue, { gate: of, only: [], filters: [], budgetSeconds }));
+export function describeRest(catalogue: Catalogue, { gate, turn }: Options): string {
+  const namesIn = (of: Options["gate"]): string[] => namesOf(selectJobs(catalogue, { gate: of, only: [], filters: [], turn }));
   const gated = new Set([...namesIn("quick"), ...namesIn("long")]);
   const rest = gate === "quick" ? namesIn("long") : namesIn(undefined).filter((name) => !gated.has(name));
   const count = (kind: string): number => rest.filter((name) => name.startsWith(`${kind} `)).length;

@@ -22,7 +22,10 @@ async function runBatch(t, sources, endMs = Number.POSITIVE_INFINITY) {
   const folder = t.testdir(Object.fromEntries(texts));
   const work = { type: "files", runtime: findRuntime(OWN_RUNTIME), files: texts.map(([name]) => join(folder, name)) };
   const outcomes = [];
-  await runJob({ work, hasPeers: false }, { endMs, report: (outcome) => outcomes.push(outcome), signal: new AbortController().signal });
+  await runJob(
+    { work, hasPeers: false, seconds: 1 },
+    { endMs, report: (outcome) => outcomes.push(outcome), signal: new AbortController().signal },
+  );
   t.strictSame(
     outcomes.map(({ name }) => name),
     work.files.map((file) => `${OWN_RUNTIME} ${file}`),

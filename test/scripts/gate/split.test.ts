@@ -98,13 +98,16 @@ t.test("selectJobs: other durations, the same batches", async (t) => {
   t.strictSame(groupsOf(jobsFor([], { ...catalogue, durations: slower })), groupsOf(jobsFor([])));
 });
 
-t.test("selectJobs: the slices of planted bugs rotate, and are no part of a whole long gate", async (t) => {
-  const slicesOf = (...args) => jobsFor(args).filter(({ work }) => work.check?.group === "mutants");
-  const slices = slicesOf("--long", "--budget", "60");
-  t.ok(slices.length > 1 && slices.every(isRotated));
+t.test("selectJobs: each turn has the next slice of planted bugs, and only test:all has them all", async (t) => {
+  const slicesOf = (...args) => jobsFor(args).flatMap(({ work }) => (work.check?.group === "mutants" ? [work.check.args.at(-1)] : []));
+  const slices = slicesOf("--all");
   t.strictSame(
-    slices.map(({ work }) => work.check.args.at(-1)),
-    slices.map((_, index) => `${index + 1}/${slices.length}`),
+    slices,
+    Array.from({ length: 40 }, (_, index) => `${index + 1}/40`),
+  );
+  t.strictSame(
+    [0, 1, 39, 41].map((turn) => slicesOf("--long", "--budget", "60", "--turn", String(turn))),
+    [["1/40"], ["2/40"], ["40/40"], ["2/40"]],
   );
   t.strictSame([slicesOf(), slicesOf("--long"), slicesOf("--only", "simulate"), slicesOf("--only", "mutants")], [[], [], [], slices]);
 });
