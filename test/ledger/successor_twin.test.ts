@@ -2,22 +2,30 @@
  *  or the chain forks at the first restart. A fact that the ledger keeps in two places shows here. */
 
 import t from "tap";
-import { chainIdOf } from "../../crypto/hashes.ts";
+import { chainIdOf, sha256 } from "../../crypto/hashes.ts";
+import { plannedModuleOf } from "../../crypto/table_proof.ts";
 import { createLedger } from "../../ledger/ledger.ts";
 import { channels } from "../../modules/channels/api.ts";
 import { namespaces } from "../../modules/namespaces/api.ts";
+import { slotsOf } from "../../modules/oracles/sim/slots.ts";
+import { programs } from "../../modules/programs/api.ts";
+import { rollups } from "../../modules/rollups/api.ts";
+import { bankCode } from "../../modules/rollups/sim/bank_program.ts";
 import { statements } from "../../modules/statements/api.ts";
+import { validity } from "../../modules/validity/api.ts";
+import { venue } from "../../modules/venue/api.ts";
 import { withChosen } from "../../simulator/modules/choice.ts";
 import { declaredOf, statesOf } from "../../simulator/modules/declared.ts";
 import { createOperationDrawer } from "../../simulator/modules/random_operations.ts";
 import { scenario } from "../../simulator/scenario/build.ts";
 import { createStream } from "../../simulator/trace/streams.ts";
 import { FEE_ASSET, SECOND_ASSET } from "../../simulator/workload/genesis.ts";
+import { toHex } from "../../types/bytes.ts";
 import { encodeMarketOperation } from "../../types/markets/market_operation.ts";
 import { buildTransaction } from "../../types/transactions/transaction.ts";
+import { encodeKeys } from "../../types/venue/announcement.ts";
 import { MODULES } from "../support/modules.ts";
 import { createWorld, modules } from "../support/simulator.ts";
-import { call } from "./modules/module_world.ts";
 
 const BLOCKS = 12;
 const declared = declaredOf(modules).filter(({ state }) => MODULES.some(({ api }) => api === state.api));
@@ -28,6 +36,7 @@ const plan = withChosen(scenario("everything", { seed: 3, builders: [{}] }).buil
 const world = createWorld(plan, "fast");
 const funded = world.genesis.balances.filter(({ asset }) => asset === SECOND_ASSET).map(({ account }) => account);
 const senders = funded.slice(0, 4);
+const operator = funded[4];
 const nonces = new Map();
 const stream = createStream(1, "successor");
 const clock = { height: 0, timeMs: world.genesis.timeMs };
@@ -68,12 +77,29 @@ const terms = { provider: senders[1], ...keys, asset0: FEE_ASSET, asset1: FEE_AS
 
 /** A channel's record has the chain id, and the movements of a watched account have heights. */
 const succeeding = (height) => [
-  ...(height === 0 ? call(statements, "watch", { asset: FEE_ASSET }) : []),
-  ...call(channels, "channelOpen", terms),
-  ...call(namespaces, "open", { name: `log-${height}`, writer: senders[0] }),
+  ...(height === 0 ? slotsOf(statements, "watch", { asset: FEE_ASSET }) : []),
+  ...slotsOf(channels, "channelOpen", terms),
+  ...slotsOf(namespaces, "open", { name: `log-${height}`, writer: senders[0] }),
 ];
 
-const old = open(world.genesis);
+const code = bankCode(FEE_ASSET);
+const hash = toHex(sha256(code));
+const rollup = { code: hash, sequencer: operator, bond: 1_600n, periodMs: 3_600_000, forceMs: 4_000, fuelPerSecond: 2_000_000 };
+
+/** Both kinds of rollup store the chain id. */
+const OPERATOR_CALLS = [
+  [...slotsOf(programs, "upload", { offset: 0, bytes: code }), ...slotsOf(programs, "install", { gasPriceMax: 1_024, hash })],
+  slotsOf(rollups, "create", { ...rollup, fuel: 50_000, input: new Uint8Array() }),
+  slotsOf(validity, "create", { operator, asset: SECOND_ASSET, shape: "small" }),
+];
+
+/** The operator alone approves for the venue, and anybody may install code. */
+const entries = [
+  plannedModuleOf(venue, { keys: encodeKeys([operator]), threshold: 1, guardian: operator, delayMs: 0 }),
+  plannedModuleOf(programs, { deposit: 100n, byteDeposit: 1n, cellDeposit: 7n, isOpen: true, deployers: new Uint8Array() }),
+];
+const planned = world.genesis.plan.modules.map((each) => entries.find(({ id }) => id === each.id) ?? each);
+const old = open({ ...world.genesis, plan: { ...world.genesis.plan, modules: planned } });
 const opening = [
   { type: "subaccountOpen", subaccount: 0 },
   { type: "cancelAfter", subaccount: 0, height: BLOCKS + 5 },
@@ -98,20 +124,20 @@ t.test("E16: every module of a successor chain sees the new chain id", async (t)
 t.test("E16: a successor with every module equals its restored twins after new operations", async (t) => {
   const heir = open(genesis, { inherited });
   const twins = [];
-  const codes = [];
+  const drawnCodes = [];
   while (heir.height < BLOCKS) {
     if (heir.height % 4 === 0) {
       twins.push(open(genesis, { inherited }));
       t.ok(twins.at(-1).restore(heir.snapshot()), `the snapshot of height ${heir.height}`);
     }
-    const block = blockOf(heir, [[senders[0], succeeding(heir.height)], ...drawAll()]);
+    const own = heir.height === 1 ? OPERATOR_CALLS.map((operations) => [operator, operations]) : [];
+    const chosen = [[senders[0], succeeding(heir.height)], ...own];
+    const block = blockOf(heir, [...chosen, ...drawAll()]);
     const { stateRoot, receipts } = heir.execute(block);
-    codes.push(receipts.map(({ code }) => code));
+    const results = receipts.map(({ code }) => code);
+    t.strictSame(new Set(results.slice(0, chosen.length)), new Set([0]), "the chosen operations succeed");
+    drawnCodes.push(...results.slice(chosen.length));
     t.strictSame(new Set(twins.map((twin) => twin.execute(block).stateRoot)), new Set([stateRoot]), `height ${heir.height}`);
   }
-  t.strictSame(new Set(codes.map(([first]) => first)), new Set([0]), "the first transaction of each block succeeds");
-  t.ok(
-    codes.some((each) => each.includes(0, 1)),
-    "drawn operations succeed too",
-  );
+  t.ok(drawnCodes.includes(0), "drawn operations succeed too");
 });
