@@ -183,13 +183,11 @@ export const CLUSTER_BENCHES: readonly ClusterBench[] = PLANS.map(({ name, about
 
 /** Runs the testnet of this checkout. Ctrl-C ends the run early. `duration` is in seconds. */
 export async function runTestnet(benchArgs: readonly string[], duration: number, say: (line: string) => void): Promise<TestnetSummary> {
-  // The chain is one as `sealstone genesis` makes it.
-  const receipts = benchArgs.includes("--markets") || benchArgs.includes("--perps") ? [] : ["--no-receipts"];
   const ending = new AbortController();
   const end = (): void => ending.abort();
   process.once("SIGINT", end);
   try {
-    return await runTestnetOf(PROJECT_ROOT, { args: [...receipts, ...benchArgs], duration, say, signal: ending.signal });
+    return await runTestnetOf(PROJECT_ROOT, { args: benchArgs, duration, say, signal: ending.signal });
   } finally {
     process.off("SIGINT", end);
   }

@@ -3,6 +3,7 @@
 
 import process from "node:process";
 import { chainIdOf, sha256 } from "../../crypto/hashes.ts";
+import { withRevision } from "../../crypto/planned_revision.ts";
 import { createLedger, type Ledger } from "../../ledger/ledger.ts";
 import type { PairHasher } from "../../ledger/tables/pair_hasher.ts";
 import { wasmPairHasher } from "../../ledger/tables/pair_hasher_wasm.ts";
@@ -12,6 +13,7 @@ import type { Genesis } from "../../types/genesis.ts";
 import { FIRST_RULES_PARAMETERS } from "../../types/genesis.ts";
 import { type AccountId, type ChainId, Epoch, Height, TimestampMs } from "../../types/ids.ts";
 import { LATEST_RULES } from "../../types/protocol_rules.ts";
+import { LATEST_REVISION } from "../../types/revisions.ts";
 import { buildTransaction, OPERATION_KINDS, type Operation } from "../../types/transactions/transaction.ts";
 import { medianOf } from "./harness.ts";
 import { STATES } from "./states.ts";
@@ -98,7 +100,7 @@ export async function loadHasher(): Promise<PairHasher> {
 
 export function createWorld(count: number, hasher: PairHasher): World {
   const accounts = Array.from({ length: count }, (_, index) => toHex<AccountId>(sha256(Uint8Array.of(index, index >> 8, index >> 16))));
-  const genesis: Genesis = {
+  const unplanned: Genesis = {
     name: "ledger bench",
     application: "ledger",
     timeMs: TimestampMs.of(1_000_000),
@@ -128,6 +130,7 @@ export function createWorld(count: number, hasher: PairHasher): World {
     assets: [{ asset: FEE_ASSET, decimals: 2, issuer: "22".repeat(32) as AccountId }],
     balances: accounts.slice(0, 65_536).map((account) => ({ account, asset: FEE_ASSET, amount: 10n ** 15n })),
   };
+  const genesis = withRevision(unplanned, LATEST_REVISION);
   const chainId = chainIdOf(genesis);
   const world: World = {
     ledger: createLedger({ genesis, chainId, modules: STATES, hasher }),

@@ -5,6 +5,7 @@ import process from "node:process";
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import { chainIdOf, sha256 } from "../../crypto/hashes.ts";
+import { withRevision } from "../../crypto/planned_revision.ts";
 import { createLedger, type Ledger } from "../../ledger/ledger.ts";
 import { OPERATIONS_AT, PAYLOAD_AT } from "../../ledger/transactions/transaction_bytes.ts";
 import { MARKET_LIMITS } from "../../modules/markets/limits.ts";
@@ -22,6 +23,7 @@ import {
 } from "../../types/markets/market_operation.ts";
 import { DEFAULT_MARKET_FIGURES } from "../../types/markets/markets.ts";
 import { FIRST_RULES } from "../../types/protocol_rules.ts";
+import { LATEST_REVISION } from "../../types/revisions.ts";
 import { buildTransaction, OPERATION_BYTES, type Operation } from "../../types/transactions/transaction.ts";
 import { medianOf } from "./harness.ts";
 import { loadHasher, medianUs } from "./ledger_bench.ts";
@@ -83,7 +85,7 @@ export class MarketsWorld {
   constructor(accounts: number, hasher: Awaited<ReturnType<typeof loadHasher>>, versionFirst = 1) {
     this.#accounts = Array.from({ length: accounts }, (_, index) => toHex<AccountId>(sha256(Uint8Array.of(7, index, index >> 8))));
     this.#nonces = this.#accounts.map(() => 0);
-    const genesis = genesisOf(this.#accounts);
+    const genesis = withRevision(genesisOf(this.#accounts), LATEST_REVISION);
     const chainId = chainIdOf(genesis);
     const markets = marketsWithLimits({ ...MARKET_LIMITS, versionFirst });
     this.ledger = createLedger({ genesis, chainId, modules: STATES.map((state) => (state.api === markets.api ? markets : state)), hasher });
