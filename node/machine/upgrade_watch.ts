@@ -2,6 +2,7 @@
  *  latest (RV2), and handlers that have failed (MK8). */
 
 import type { Application } from "../../types/application.ts";
+import { REVISION_MODULES } from "../../types/modules/revision.ts";
 import { CommandFailure } from "../command/failure.ts";
 import type { ExecutionListener } from "../modules/service.ts";
 import type { Logger } from "../operator/logger.ts";
@@ -37,7 +38,9 @@ export function warnOfOlderRevision(
 ): void {
   const older = describeOlderRevision(revision());
   if (older === undefined) return;
-  const advice = ledger === undefined ? "Only a new chain can raise it." : "To raise it, run: sealstone upgrade plan revision";
+  // RV1: the null application executes no plans, and a user's application may have replaced the module.
+  const canRaise = ledger?.modules.known.some((api) => REVISION_MODULES.includes(api)) === true;
+  const advice = canRaise ? "To raise it, run: sealstone upgrade plan revision" : "Only a new chain can raise it.";
   log.warn({ revision: revision() }, `at height ${application.height} this chain ${older} ${advice}`);
 }
 

@@ -1,4 +1,4 @@
-/** What an operator is told about a chain below the latest revision (RV2). */
+/** The warning about a chain below the latest revision (RV2). */
 
 import { LATEST_REVISION, openAt } from "../../types/revisions.ts";
 

@@ -30,7 +30,7 @@ export interface MarketsOptions {
   readonly batch: HashBatch;
   readonly undo: UndoLog;
   readonly seed: Uint8Array;
-  /** RV2: the ledger's state, or what a shard was told with its last block. */
+  /** RV2: the ledger's state, or on a shard the revision of its last block. */
   readonly chain: { readonly revision: number };
 }
 

@@ -170,4 +170,9 @@ t.test("RV2: a node below the latest revision says what stays open, and how to r
   );
   t.match(await linesOf("null", 0), [/Only a new chain can raise it/]);
   t.strictSame(await linesOf("ledger", LATEST_REVISION), []);
+  const own = implement(defineModule({ id: revision.id, name: "own", version: 1 }), () => ({}));
+  const { ledger } = new ModuleWorld({ ledger: { modules: [...STATES.filter(({ api }) => api !== revision), own] } });
+  const lines = [];
+  warnOfOlderRevision({ application: ledger, ledger, revision: () => 0 }, { warn: (_, each) => lines.push(each) });
+  t.match(lines, [/Only a new chain can raise it/], "an application has replaced the module");
 });
