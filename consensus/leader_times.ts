@@ -1,5 +1,5 @@
 /** What this validator has measured of each leader, and what follows from it: Δ (LT1), its back-off (LT2), each leader's time budget
- *  (LT3) and the deadlines of its views (LT4). Less than a third of the weight moves neither Δ nor another leader's deadline.
+ *  (LT3) and the deadlines of its views (LT4). The views of less than a third of the weight never lift Δ above all other estimates.
  *  All of it is local and decides only when we time out, so validators need not agree on it, and it is not stored. */
 
 import { assert } from "../types/assert.ts";
@@ -9,10 +9,12 @@ import type { LeaderStatus } from "./interface.ts";
 
 /** LT3: budgets are renewed after this many rotations. The view number decides, so all validators renew them together. */
 export const BUDGET_ROUNDS = 16;
-/** LT3: each rotation adds at least this part of Δ to a budget. */
+/** LT3: each rotation adds at least this part of the median estimate to a budget. */
 const ALLOWANCE_DELTAS = 2 / 3;
 /** LT3: a view that ends in a KC uses at least this part of the budget, however short it was. */
 const KEPT_VIEW_COST = 1 / 4;
+/** Parts of the total weight, as divisors. */
+const [THIRD, HALF] = [3, 2];
 const PROPOSAL_DELTAS = 2;
 const VIEW_DELTAS = 3;
 
@@ -79,10 +81,11 @@ export class LeaderTimes {
   begin(view: View, leader: ValidatorIndex): Turn {
     this.#renewBudgets(view);
     const bounds = this.#bounds;
-    const measuredMs = this.#reachedByThird((estimate) => deltaMsOf(estimate, bounds));
-    const deltaMs = backedOffDeltaMs(measuredMs, this.#doublings, bounds);
-    const usualMs = this.#reachedByThird((estimate) => estimate.meanMs ?? deltaMsOf(estimate, bounds));
-    const budgetMs = this.#budgetRounds * Math.max(usualMs, ALLOWANCE_DELTAS * deltaMs);
+    const backedOffMs = (estimate: DelayEstimate): number => backedOffDeltaMs(deltaMsOf(estimate, bounds), this.#doublings, bounds);
+    const deltaMs = this.#reachedBy(THIRD, backedOffMs);
+    const usualMs = this.#reachedBy(THIRD, (estimate) => estimate.meanMs ?? deltaMsOf(estimate, bounds));
+    // Not Δ: a faulty leader's own estimate and one delayed view of an honest leader are enough to raise that.
+    const budgetMs = this.#budgetRounds * Math.max(usualMs, ALLOWANCE_DELTAS * this.#reachedBy(HALF, backedOffMs));
     this.#budgetMs = budgetMs;
     const record = this.#leaders[leader] as Leader;
     const { estimate, missed } = record;
@@ -116,7 +119,7 @@ export class LeaderTimes {
     if (hasProposal) this.#measure(turn, { tookMs, isLost });
     if (isLost) this.#losers.add(leader);
     else this.#losers.clear();
-    const isNetworkSlow = this.#isOverThird(sum([...this.#losers].map(({ weight }) => weight)));
+    const isNetworkSlow = this.#isOver(THIRD, sum([...this.#losers].map(({ weight }) => weight)));
     this.#doublings = isNetworkSlow ? this.#doublings + 1 : 0;
   }
 
@@ -164,22 +167,22 @@ export class LeaderTimes {
     }
   }
 
-  /** The largest value that leaders with more than a third of the weight reach. It lies between two values of honest leaders. */
-  #reachedByThird(msOf: (estimate: DelayEstimate) => number): number {
+  /** The largest value that leaders with more than this part of the weight reach. It lies between two values of honest leaders. */
+  #reachedBy(part: number, msOf: (estimate: DelayEstimate) => number): number {
     const descending = this.#leaders
       .map(({ weight, estimate }) => ({ weight, ms: msOf(estimate) }))
       .sort((left, right) => right.ms - left.ms);
     let weight = 0;
     const reached = descending.find((leader) => {
       weight += leader.weight;
-      return this.#isOverThird(weight);
+      return this.#isOver(part, weight);
     });
-    assert(reached !== undefined, "all validators together have more than a third of the weight");
+    assert(reached !== undefined, "all validators together have more than half of the weight");
     return reached.ms;
   }
 
-  #isOverThird(weight: number): boolean {
-    return 3 * weight > this.#totalWeight;
+  #isOver(part: number, weight: number): boolean {
+    return part * weight > this.#totalWeight;
   }
 }
 

@@ -192,7 +192,7 @@ export const VIEW_MUTANTS: readonly Mutant[] = [
     rule: "LT1",
     class: "views",
     file: LEADER_TIMES,
-    find: "return this.#isOverThird(weight);",
+    find: "return this.#isOver(part, weight);",
     replace: "return weight > 0;",
     what: "The slowest leader sets Δ, so one validator can raise it to its maximum.",
     needs: "A leader that is always just in time.",

@@ -110,6 +110,14 @@ t.test(
   },
 );
 
+t.test("LT3: one delayed view of an honest leader raises Δ beside a slow leader, but not that leader's budget", async (t) => {
+  const { play } = warmModelOf(equal(4));
+  const before = play(2, ({ leader }) => ({ ms: leader === 3 ? 140 : USUAL_MS })).at(-1);
+  const after = play(1, ({ leader }) => ({ ms: leader === 1 ? 140 : USUAL_MS })).at(-1);
+  t.ok(after.deltaMs > 2 * before.deltaMs, `Δ is ${after.deltaMs} ms`);
+  t.equal(after.budgetMs, before.budgetMs);
+});
+
 t.test("LT3: stalls of a noisy machine, which hit any leader, use up no budget", async (t) => {
   const draws = fc.sample(fc.noBias(fc.integer({ min: 0, max: 999 })), { numRuns: 4_000, seed: 1 });
   // One view in ten stalls for up to 140 ms.
