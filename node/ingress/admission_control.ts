@@ -5,7 +5,8 @@
  *  W1 it rejects when the backlog exceeds a time bound. W2 every rejection says how long to wait. W3 from half the bound on, it rejects
  *  clients with more than twice an equal share; beyond the bound it admits only transactions that offer much more than the others. W5
  *  while nothing becomes final it admits one more second of work, and then reports what finality waits for. W9 deferred
- *  transactions are no backlog, and no peer counts for more than an equal share of the bound. */
+ *  transactions are no backlog, and no peer counts for more than an equal share of the bound. W12 work that turns out invalid
+ *  suspends the admission of whole requests. */
 
 import type { OpenWaiting } from "../../engine/mempool/waiting.ts";
 import type { Refusal } from "../../types/application.ts";
@@ -64,8 +65,9 @@ export interface AdmissionRequest {
 
 export interface AdmissionControl {
   admissionRequest(): AdmissionRequest;
-  /** Call when an admitted transaction has its verdict. `hash` is set if the pool accepted it. */
-  leave(submission: Submission, hash: TransactionHash | undefined): void;
+  /** Call when an admitted transaction has its verdict. `hash` is set if the pool accepted it, and `refusal` if a check or the pool
+   *  refused it (W12). */
+  leave(submission: Submission, hash: TransactionHash | undefined, refusal?: Refusal): void;
   /** The pool has accepted these transactions of a batch that entered and left as one. `each` is the submission of one of them. */
   noteWaiting(hashes: HashColumn, each: Submission): void;
   /** Rejects a large request before its body is read, once the backlog is at half its bound. Undefined if the request may be read. */
@@ -83,10 +85,10 @@ export interface FinalWork {
 const IDLE_PART = 0.1;
 /** W3: a client may have this multiple of an equal share, since small differences happen by chance. */
 const EQUAL_PARTS_MAX = 2;
-/** W3: beyond the backlog bound, a transaction is admitted if it offers this multiple of the mean offer, up to the next constant times
- *  the bound. */
-const OUTBID_MEANS_MIN = 2;
+/** W3: a transaction that outbids the pending ones is admitted up to this multiple of the bound. */
 const OUTBID_BOUND_PART = 1.5;
+/** W12: no request is admitted whole for this multiple of the time that refused work stood for, and for a minute at most. */
+const SUSPENSION = { factor: 10, msMax: 60_000 } as const;
 /** W5: the chain counts as stalled after this many message delays, which is longer than any successful view. */
 const STANDSTILL_DELTAS = 3;
 /** W2: the jitter of retry delays, so that clients rejected together do not retry together. */
@@ -149,6 +151,8 @@ export function createAdmissionControl(options: AdmissionControlOptions): Admiss
   let lastQueueMs = Number.NEGATIVE_INFINITY;
   /** W6: until then the lane counts as overloaded, because it has refused a transaction. */
   let overloadEndsMs = Number.NEGATIVE_INFINITY;
+  /** W12: until then no request is admitted whole. */
+  let suspendedUntilMs = Number.NEGATIVE_INFINITY;
   /** The last time that a block became final or the queue was empty. */
   let progressMs = nowMs();
 
@@ -224,8 +228,7 @@ export function createAdmissionControl(options: AdmissionControlOptions): Admiss
     const waitMs = waitMsNow();
     if (waitMs < waitMsMax / 2) return undefined;
     const closed = closedAt(waitMs);
-    if (closed?.code === "busy" && waitMs < OUTBID_BOUND_PART * waitMsMax && submission.offer >= OUTBID_MEANS_MIN * clients.meanOffer)
-      return undefined;
+    if (closed?.code === "busy" && waitMs < OUTBID_BOUND_PART * waitMsMax && clients.isOutbidBy(submission.offer)) return undefined;
     return closed ?? (hasTooMuch(submission) ? busy(waitMs) : undefined);
   }
 
@@ -233,7 +236,8 @@ export function createAdmissionControl(options: AdmissionControlOptions): Admiss
     admissionRequest() {
       const isReserving = setBound();
       // W6: one request of sealed transactions can be seconds of work.
-      const isIdle = waitMsNow() < IDLE_PART * waitMsMax && (lane === "open" ? !isReserving : nowMs() >= overloadEndsMs);
+      const mayBeWhole = nowMs() >= suspendedUntilMs && (lane === "open" ? !isReserving : nowMs() >= overloadEndsMs);
+      const isIdle = waitMsNow() < IDLE_PART * waitMsMax && mayBeWhole;
       return {
         enter(submission) {
           const refusal = submission.isPricedOut === true ? BELOW_PRICES : isIdle ? undefined : validate(submission);
@@ -244,9 +248,13 @@ export function createAdmissionControl(options: AdmissionControlOptions): Admiss
         },
       };
     },
-    leave(submission, hash) {
+    leave(submission, hash, refusal) {
       entering = Math.max(0, entering - submission.work);
       if (hash !== undefined) clients.add(hash, submission);
+      if (refusal === undefined) return;
+      const now = nowMs();
+      const untilMs = Math.max(now, suspendedUntilMs) + (SUSPENSION.factor * submission.work) / rate.perMs;
+      suspendedUntilMs = Math.min(untilMs, now + SUSPENSION.msMax);
     },
     noteWaiting: clients.addAll,
     get refusal() {

@@ -28,19 +28,24 @@ export interface ClientQueue {
   workOf(client: string): number;
   readonly work: number;
   readonly clientCount: number;
-  /** Weighted by work; 1 when nothing waits. */
-  readonly meanOffer: number;
+  /** Whether the offer is at least twice the geometric mean of the pending ones, weighted by work. The mean is 1 when nothing waits. */
+  isOutbidBy(offer: number): boolean;
 }
+
+/** Logarithms are rounded to steps of 4 %, so that their sums are exact. */
+const STEPS_PER_DOUBLING = 16;
+
+const stepsOf = (offer: number): number => Math.round(STEPS_PER_DOUBLING * Math.log2(offer));
 
 export function createClientQueue(countMax: number): ClientQueue {
   const waiting = new HashMap<Submission>(countMax);
   const byClient = new Map<string, number>();
   let work = 0;
-  let offered = 0;
+  let offerSteps = 0;
 
   function count({ client, work: own, offer }: Submission, times: number): void {
     work += times * own;
-    offered += times * own * offer;
+    offerSteps += times * own * stepsOf(offer);
     const left = (byClient.get(client) ?? 0) + times * own;
     if (left > 0) byClient.set(client, left);
     else byClient.delete(client);
@@ -49,8 +54,6 @@ export function createClientQueue(countMax: number): ClientQueue {
   function forget(known: Submission | undefined): number {
     if (known === undefined) return 0;
     count(known, -1);
-    // Very large offers leave rounding errors behind.
-    if (waiting.size === 0) offered = 0;
     return known.work;
   }
 
@@ -77,8 +80,6 @@ export function createClientQueue(countMax: number): ClientQueue {
     get clientCount() {
       return byClient.size;
     },
-    get meanOffer() {
-      return work === 0 ? 1 : offered / work;
-    },
+    isOutbidBy: (offer) => stepsOf(offer) >= STEPS_PER_DOUBLING + (work === 0 ? 0 : offerSteps / work),
   };
 }

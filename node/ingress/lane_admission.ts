@@ -17,7 +17,7 @@ export function joinAdmissionControls({
         enter: (submission) => (submission.isSealed === true ? admissionRequests.sealed : admissionRequests.open).enter(submission),
       };
     },
-    leave: (submission, hash) => (submission.isSealed === true ? sealed : open).leave(submission, hash),
+    leave: (submission, hash, refusal) => (submission.isSealed === true ? sealed : open).leave(submission, hash, refusal),
     noteWaiting: open.noteWaiting,
     // A request's lane is unknown before it is read, and large requests mostly hold open transactions.
     get refusal() {

@@ -109,8 +109,7 @@ export function createSignatureWorkers(options: SignatureWorkersOptions): Signat
   /** Checks from threads that died. They run on the main thread, in case the batch itself killed the worker. */
   const orphans: Item[] = [];
   const windows = new SourceWindows(SOURCE_WINDOW_COST * Math.max(1, options.count));
-  /** What waits in `windows`. */
-  const held = { count: 0, bytes: 0 };
+  const { held } = windows;
   let waitingBytes = 0;
   let isFlushDue = false;
   let isStopped = false;
@@ -120,20 +119,20 @@ export function createSignatureWorkers(options: SignatureWorkersOptions): Signat
 
   function verify(checks: readonly WorkerCheck[], done: Job["done"], source?: CheckSource): boolean {
     const bytes = checks.reduce((total, check) => total + bytesOf(check), 0);
-    const count = waiting.length + orphans.length + held.count + checks.length;
-    const isFull = count > options.checksMax || waitingBytes + held.bytes + bytes > options.bytesMax;
+    // W11: a source's own held checks count twice, so it always leaves as much room as it takes.
+    const own = source === undefined ? undefined : windows.heldBy(source);
+    const count = waiting.length + orphans.length + held.count + (own?.count ?? 0) + checks.length;
+    const isFull = count > options.checksMax || waitingBytes + held.bytes + (own?.bytes ?? 0) + bytes > options.bytesMax;
     if (isStopped || (isFull && waiting.length + held.count > 0)) return false;
     if (source === undefined || checks.length === 0) {
       enqueue(checks, done);
       return true;
     }
-    held.count += checks.length;
-    held.bytes += bytes;
     windows.run(source, {
+      count: checks.length,
+      bytes,
       cost: checks.reduce((total, check) => total + costOf(check), 0),
       start(end) {
-        held.count -= checks.length;
-        held.bytes -= bytes;
         enqueue(checks, (verdicts) => {
           done(verdicts);
           end();

@@ -12,18 +12,27 @@ export function checkSourceOf(sender: Sender): CheckSource | undefined {
   return sender.type === "validator" ? sender.peer : "relayed";
 }
 
-interface Job {
+/** A number of checks, and their size. */
+export interface Load {
+  count: number;
+  bytes: number;
+}
+
+interface Job extends Readonly<Load> {
   readonly cost: number;
   /** Hands the job to the workers. It calls `end` once, when it has all verdicts. */
   readonly start: (end: () => void) => void;
 }
 
-interface Window {
+/** `cost` is that of the jobs under way, and the load that of the held ones. */
+interface Window extends Load {
   cost: number;
   readonly held: Job[];
 }
 
 export class SourceWindows {
+  /** What waits here, of all sources. */
+  readonly held: Load = { count: 0, bytes: 0 };
   readonly #costMax: number;
   readonly #windows = new Map<CheckSource, Window>();
 
@@ -32,10 +41,15 @@ export class SourceWindows {
     this.#costMax = costMax;
   }
 
+  heldBy(source: CheckSource): Readonly<Load> | undefined {
+    return this.#windows.get(source);
+  }
+
   run(source: CheckSource, job: Job): void {
-    const window = this.#windows.get(source) ?? { cost: 0, held: [] };
+    const window = this.#windows.get(source) ?? { cost: 0, count: 0, bytes: 0, held: [] };
     this.#windows.set(source, window);
     window.held.push(job);
+    this.#count(window, job, 1);
     this.#advance(source, window);
   }
 
@@ -43,6 +57,7 @@ export class SourceWindows {
     while (window.cost < this.#costMax) {
       const job = window.held.shift();
       if (job === undefined) break;
+      this.#count(window, job, -1);
       window.cost += job.cost;
       job.start(() => {
         window.cost -= job.cost;
@@ -50,5 +65,12 @@ export class SourceWindows {
       });
     }
     if (window.cost === 0 && window.held.length === 0) this.#windows.delete(source);
+  }
+
+  #count(window: Window, { count, bytes }: Job, sign: 1 | -1): void {
+    for (const load of [window, this.held]) {
+      load.count += sign * count;
+      load.bytes += sign * bytes;
+    }
   }
 }

@@ -260,7 +260,7 @@ export function createTransactionIngress(options: TransactionIngressOptions): Tr
       const closed = admissionCount >= limits.admissionsMax ? BUSY : submission && admissionRequest.enter(submission);
       const leave = (refusal: Refusal | undefined): void => {
         if (submission !== undefined && closed === undefined)
-          options.admissionControl.leave(submission, refusal === undefined ? hash : undefined);
+          options.admissionControl.leave(submission, refusal === undefined ? hash : undefined, refusal);
       };
       const pass = urgentRequest?.enter(parsed, { isRefused: closed !== undefined });
       if (pass === "forged") leave(BAD_SIGNATURE);

@@ -1,4 +1,4 @@
-/** The node's own admission control (W1 to W6, W9, W10) in front of a simulated validator, where the scenario asks for it. Urgent
+/** The node's own admission control (W1 to W6, W9, W10, W12) in front of a simulated validator, where the scenario asks for it. Urgent
  *  transactions pass (W7). Signature checks take no time here, so nothing waits for them. */
 
 import type { ExecutedBlock, Replica } from "../../engine/replica/interface.ts";
@@ -74,7 +74,7 @@ export function createSimulatedAdmission(parts: {
     },
     leave(hash, refusal) {
       const submission = entered.get(hash);
-      if (submission !== undefined) control.leave(submission, refusal === undefined ? hash : undefined);
+      if (submission !== undefined) control.leave(submission, refusal === undefined ? hash : undefined, refusal);
       entered.delete(hash);
     },
   };

@@ -1,4 +1,4 @@
-/** The door, judged alone on a clock of the test's own, and in a simulated chain where clients come again when they are told to. */
+/** Admission control, alone on a clock of the test's own, and in a simulated chain where clients come again when they are told to. */
 
 import t from "tap";
 import { type AdmissionControlOptions, createAdmissionControl, workOf } from "../../../node/ingress/admission_control.ts";

@@ -1,5 +1,5 @@
-/** A chain in which nothing but work takes time, for tests of the door: every validator has one, clients offer more than fits and come again when
- *  they were told to, and blocks take what is in the pool when a view begins. Time is simulated. */
+/** A chain in which nothing but work takes time, for tests of admission control: every validator has it, clients offer more than fits and
+ *  come again when they were told to, and blocks take what is in the pool when a view begins. Time is simulated. */
 
 import { type AdmissionControl, createAdmissionControl, workOf } from "../../../node/ingress/admission_control.ts";
 import { ADMISSION_LIMITS, SEALED_ADMISSION_LIMITS } from "../../../node/limits.ts";
@@ -62,7 +62,7 @@ export function runModel(options: ModelOptions): ModelResult {
   const proposed = new Set<Waiting>();
   const latencies: number[] = [];
   const shares = Array.from({ length: validators }, () => 0);
-  const doors = pools.map((pool) =>
+  const controls = pools.map((pool) =>
     createAdmissionControl({
       lane: sealed === undefined ? "open" : "sealed",
       limits: sealed === undefined ? ADMISSION_LIMITS : SEALED_ADMISSION_LIMITS,
@@ -83,7 +83,7 @@ export function runModel(options: ModelOptions): ModelResult {
 
   function offer(client: (typeof clients)[number]): void {
     const { by } = client;
-    const admissionControl = doors[by] as AdmissionControl;
+    const admissionControl = controls[by] as AdmissionControl;
     const admissionRequest = admissionControl.admissionRequest();
     while (client.due >= 1) {
       const submission = {
@@ -121,7 +121,7 @@ export function runModel(options: ModelOptions): ModelResult {
       bodyBytes: final.length * BYTES,
     };
     if (underWay.length > 0 || final.length > 0)
-      for (const admissionControl of doors) admissionControl.noteFinal([{ header, receipts: final }]);
+      for (const admissionControl of controls) admissionControl.noteFinal([{ header, receipts: final }]);
     const leader = pools[number % validators] as Set<Waiting>;
     const block = [...leader].filter((each) => !proposed.has(each));
     for (const each of block) proposed.add(each);

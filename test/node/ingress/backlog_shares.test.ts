@@ -37,6 +37,20 @@ t.test("W9: deferred transactions are no backlog, and one peer counts for a shar
   for (const [title, waiting, own, code] of cases) t.equal(codeWith(waiting, own), code, title);
 });
 
+t.test("W3: one huge offer does not stop others from outbidding, and twice the common offer is still needed", async (t) => {
+  function codeFor(offer, pending) {
+    const control = createAdmissionControl({
+      ...{ lane: "open", limits: ADMISSION_LIMITS, validatorCount: 1, deltaMs: () => 100, whyNotFinal: () => null },
+      ...{ waiting: () => of(FULL), nowMs: () => 0, random: () => 0.5 },
+    });
+    for (const [index, each] of pending.entries()) control.leave({ client: `${index}`, work: 1, offer: each }, hashNamed(`${index}`));
+    return control.admissionRequest().enter({ client: "new", work: 1, offer })?.code;
+  }
+  const all = (offer) => new Array(FULL).fill(offer);
+  t.equal(codeFor(3, [2 ** 100, ...all(1)]), undefined);
+  t.same([codeFor(5, all(3)), codeFor(6, all(3))], ["busy", undefined]);
+});
+
 /** `turns` are the milliseconds and the work of each proposer's block in a round. */
 function rateOf(turns, shares = turns.map(() => 1 / turns.length)) {
   const rate = createWorkRate({ windowMs: 2_000, perSecondMin: 1, blocksAveraged: 1, weightShareOf: (proposer) => shares[proposer] });
@@ -62,11 +76,11 @@ t.test("W10: less than a third of the weight cannot lower the measured rate, and
 });
 
 t.test(
-  "W11: a source with thousands of checks delays another's by one window, keeps its order, and counts against the bound",
+  "W11: a source with thousands of checks delays another's by one window, keeps its order, and leaves half of the queue",
   async (t) => {
     let checkedCount = 0;
     const workers = createSignatureWorkers({
-      ...{ count: 0, checksMax: 4_100, bytesMax: 1 << 24, batchDeadlineMs: 1_000, workerFile: SIGNATURE_WORKER_FILE },
+      ...{ count: 0, checksMax: 7_700, bytesMax: 1 << 24, batchDeadlineMs: 1_000, workerFile: SIGNATURE_WORKER_FILE },
       ...{ verifyEd25519: () => ++checkedCount > 0, checkSeal: undefined, onEvent: () => undefined },
     });
     t.teardown(() => workers.stop());
@@ -74,9 +88,10 @@ t.test(
     const checkedWhenDone = (count, source) =>
       new Promise((resolve) => workers.verify(new Array(count).fill(check), () => resolve(checkedCount), source) || resolve("busy"));
     const flood = Array.from({ length: 64 }, () => checkedWhenDone(64, "flooder"));
-    const others = [checkedWhenDone(1, "honest"), checkedWhenDone(1, undefined), checkedWhenDone(64, "late")];
+    const beyond = checkedWhenDone(64, "flooder");
+    const others = [checkedWhenDone(1, "honest"), checkedWhenDone(1, undefined), checkedWhenDone(3_603, "late")];
     t.equal(workers.waitingChecks, 4_098);
-    t.same(await Promise.all(others), [513, 514, "busy"]);
+    t.same(await Promise.all([beyond, ...others]), ["busy", 513, 514, "busy"]);
     const ends = await Promise.all(flood);
     t.same(
       ends,

@@ -16,7 +16,7 @@ t.test("W1: fromClient applies admission control and reports each result; peers,
         return entered.length > 3 ? closed : undefined;
       },
     }),
-    leave: (_entrant, hash) => left.push(hash),
+    leave: (_submission, hash, refusal) => left.push(hash ?? refusal?.code),
   };
   const { ingress, checked } = bench({
     admissionControl,
@@ -39,7 +39,7 @@ t.test("W1: fromClient applies admission control and reports each result; peers,
     { refusal: undefined },
   ]);
   t.same(entered, ["socket", "socket", "socket", "socket"]);
-  t.same(left, [undefined, hashOf(1), undefined], "each once, with its hash where the pool took it");
+  t.same(left, ["badSignature", hashOf(1), "poolFull"], "each once, with its hash where the pool took it, or its refusal (W12)");
   t.notOk(checked.includes(3), "no work for what is refused");
   await ingress.fromGossip(peer, bytesOf(4, 5));
   ingress.fromRequest({ type: "peer", sender: peer }, bytesOf(6));

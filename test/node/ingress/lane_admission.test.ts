@@ -3,6 +3,7 @@
 import t from "tap";
 import { type AdmissionControlOptions, createAdmissionControl } from "../../../node/ingress/admission_control.ts";
 import { joinAdmissionControls } from "../../../node/ingress/lane_admission.ts";
+import { BAD_SIGNATURE } from "../../../node/ingress/refusals.ts";
 import { ADMISSION_LIMITS, SEALED_ADMISSION_LIMITS } from "../../../node/limits.ts";
 import type { TransactionHash } from "../../../types/ids.ts";
 import { hashNamed } from "../../support/named_hash.ts";
@@ -94,6 +95,29 @@ t.test("W6: an idle chain admits a request whole, but only our share of it soon 
   t.equal(admittedOfOneRequest(), FULL / VALIDATORS);
   state.nowMs += SEALED_ADMISSION_LIMITS.rateWindowMs;
   t.equal(admittedOfOneRequest(), 500);
+});
+
+t.test("W12: after a forged request, none is admitted whole for ten times its work, and for a minute at most", async (t) => {
+  const cases = [
+    { isSealed: false, count: 2_250, bounded: 360, suspendedMs: 20_000 },
+    { isSealed: true, count: 240, bounded: BURST, suspendedMs: 30_000 },
+    { isSealed: true, count: 4_000, bounded: BURST, suspendedMs: 60_000 },
+  ];
+  for (const { isSealed, count, bounded, suspendedMs } of cases) {
+    const { admissionControl, state } = bench();
+    const submission = { client: "a", work: 1, offer: 1, isSealed };
+    function admittedAt(nowMs: number, verdict?: typeof BAD_SIGNATURE): number {
+      state.nowMs = nowMs;
+      const request = admissionControl.admissionRequest();
+      const admitted = Array.from({ length: count }, () => request.enter(submission)).filter((refusal) => refusal === undefined);
+      for (const _ of admitted) admissionControl.leave(submission, undefined, verdict);
+      return admitted.length;
+    }
+    t.equal(admittedAt(0, BAD_SIGNATURE), count);
+    const during = admittedAt(suspendedMs - 2_001);
+    t.ok(during > 0 && during <= bounded, `${during} of ${count}`);
+    t.equal(admittedAt(suspendedMs + 1), count);
+  }
 });
 
 t.test("W6: what peers have put into the pool leaves our clients their part, and it grows with what they get through", async (t) => {
