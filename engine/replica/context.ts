@@ -1,7 +1,7 @@
 /** The state that the replica's flows share: its components, the current step, and the inputs queued for consensus. Flows never call the
  *  consensus core; they `feed` it, and the replica drains the queue in order. */
 
-import type { Consensus, ConsensusInput } from "../../consensus/interface.ts";
+import type { Consensus, ConsensusInput, ConsensusTimer } from "../../consensus/interface.ts";
 import type { Application } from "../../types/application.ts";
 import type { Block } from "../../types/blocks/block.ts";
 import type { BlockHash, Height, MonotonicMs, TimestampMs } from "../../types/ids.ts";
@@ -34,6 +34,16 @@ export interface PendingRequest {
   readonly voter?: PeerKey | undefined;
 }
 
+export type Query = PendingRequest & { readonly candidates: readonly PeerKey[] };
+
+/** A request that is repeated while it is open: see `hedges.ts`. */
+export interface Hedge {
+  readonly query: Query;
+  copies: number;
+  waitMs: number;
+  dueMs: number;
+}
+
 export interface Context {
   /** The current epoch. `config`, `consensus` and the certificate checks belong to it: see `moveTo`. */
   readonly epochContext: EpochContext;
@@ -60,6 +70,7 @@ export interface Context {
   /** Verifies the signature, the parent's certificate and the shape of the justification, none of which the block's hash covers. */
   readonly isJustified: (block: Block) => boolean;
   readonly requests: Map<number, PendingRequest>;
+  readonly hedges: Map<SyncRequest, Hedge>;
   /** When each armed timer is due. */
   readonly armed: Map<ReplicaTimer, number>;
   nextRequestId: number;
@@ -101,7 +112,7 @@ export function isPassedByClaims({ wallMs, blocks: { syncPeers, finalHeader } }:
 }
 
 /** Sends a request; the response or failure comes back under its id. */
-export function sendRequest(context: Context, query: PendingRequest & { readonly candidates: readonly PeerKey[] }): void {
+export function sendRequest(context: Context, query: Query): void {
   const requestId = context.nextRequestId++;
   context.requests.set(requestId, { request: query.request, blockHash: query.blockHash, voter: query.voter });
   const { requestDeadlineMs: deadlineMs } = context.config;
@@ -117,7 +128,7 @@ export function isRequested(context: Context, type: SyncRequest["type"], blockHa
 }
 
 /** Arms a timer of the replica's own unless it is armed; consensus timers have their own rule. */
-export function armTimer(context: Context, timer: "sync" | "bodies" | "republish" | "lists" | "overdue" | "relay", afterMs: number): void {
+export function armTimer(context: Context, timer: Exclude<ReplicaTimer, ConsensusTimer | "opening">, afterMs: number): void {
   if (context.armed.has(timer)) return;
   context.armed.set(timer, context.nowMs + afterMs);
   context.outbox.effects.push({ type: "setTimer", timer, afterMs });

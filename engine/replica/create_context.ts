@@ -107,6 +107,7 @@ export function createContext(options: ReplicaOptions, feed: (input: ConsensusIn
       find: (hash) => pool.get(hash) ?? sealing?.pool.get(hash) ?? epochs?.answers.get(hash),
     }),
     requests: new Map(),
+    hedges: new Map(),
     nextRequestId: 1,
     armed: new Map(),
     outbox: createOutbox(),

@@ -50,7 +50,8 @@ export type { BuildingMaterial, BundleGroup, Opportunity } from "../../types/blo
 
 /** view, propose, resend, proof: consensus. sync: catch-up. bodies: grace before missing transactions are asked for, and repetition.
  *  republish: our clients' transactions that still wait are published again. lists: a newer inclusion list may be sent.
- *  opening: what the opening of sealed lanes waits for. overdue: certified content that is not final becomes work. relay: M9. */
+ *  opening: what the opening of sealed lanes waits for. overdue: certified content that is not final becomes work. relay: M9.
+ *  hedge: an open request is sent to another peer too. */
 export type ReplicaTimer =
   | "view"
   | "propose"
@@ -62,7 +63,8 @@ export type ReplicaTimer =
   | "lists"
   | "opening"
   | "overdue"
-  | "relay";
+  | "relay"
+  | "hedge";
 
 /** Where a batch of transactions came from: our own RPC, or a peer (gossip, or an answer to a body request). */
 export type TransactionSource = { readonly type: "client" } | { readonly type: "peer"; readonly sender: Sender };

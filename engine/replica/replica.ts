@@ -10,6 +10,7 @@ import { acceptBatch } from "./batch_admission.ts";
 import { abandonBodies, checkBody, fetchMissing } from "./blocks/body_flow.ts";
 import { considerCatchUp, onBehind, onSyncTimer } from "./blocks/catch_up.ts";
 import { diverge, drainFinalQueue, executeCommitted, queueFinal } from "./blocks/final_flow.ts";
+import { sendDueCopies, sendHedged } from "./blocks/hedges.ts";
 import { acceptResponse, failRequest } from "./blocks/responses.ts";
 import { fetchVotedBlock } from "./blocks/voted_blocks.ts";
 import { WorkRelay } from "./blocks/work_relay.ts";
@@ -17,7 +18,7 @@ import { acceptBid, isBundleWaiting } from "./builders/bid_flow.ts";
 import { buildBlock, resumeBuild } from "./builders/build_flow.ts";
 import { materialFor, notifyBuildable, opportunityAfter } from "./builders/opportunities.ts";
 import type { Context } from "./context.ts";
-import { armTimer, isBelowCheckpoint, isRequested, recountWork, sendRequest } from "./context.ts";
+import { armTimer, isBelowCheckpoint, isRequested, recountWork } from "./context.ts";
 import { createContext, type ReplicaOptions } from "./create_context.ts";
 import { checkingContextOf } from "./epochs/attested.ts";
 import { acceptBoundary, askForBoundary, beginNextEpoch, isOfOtherEpoch, notifyEpoch } from "./epochs/epoch_flow.ts";
@@ -277,6 +278,7 @@ function acceptTimer(context: Context, input: Extract<ReplicaInput, { type: "tim
   if (timer === "sync") onSyncTimer(context);
   else if (timer === "bodies") onBodiesTimer(context);
   else if (timer === "republish") republish(context);
+  else if (timer === "hedge") sendDueCopies(context);
   else if (timer === "opening") onOpeningTimer(context);
   // These only trigger a step; lists are sent and work is reported at the end of every step.
   else if (timer === "lists" || timer === "overdue" || timer === "relay") return;
@@ -322,13 +324,13 @@ function perform(context: Context, effect: ConsensusEffect): void {
       return checkBody(context, effect);
     case "fetchBlock":
       if (isRequested(context, "block", effect.blockHash)) return;
-      return sendRequest(context, { request: { type: "block", hash: effect.blockHash }, candidates: [], blockHash: effect.blockHash });
+      return sendHedged(context, { request: { type: "block", hash: effect.blockHash }, candidates: [], blockHash: effect.blockHash });
     case "fetchVotedBlock":
       return fetchVotedBlock(context, effect);
     case "fetchTimeoutCertificates": {
       if (isRequested(context, "timeoutCertificates", undefined)) return;
       const { fromView, toView } = effect;
-      return sendRequest(context, { request: { type: "timeoutCertificates", fromView, toView }, candidates: [], blockHash: undefined });
+      return sendHedged(context, { request: { type: "timeoutCertificates", fromView, toView }, candidates: [], blockHash: undefined });
     }
     case "committed":
       context.blocks.fastCounts.note([effect], undefined);

@@ -60,6 +60,16 @@ export const REPLICA_MUTANTS: readonly Mutant[] = [
     test: "test/engine/replica/blocks/body_grace.test.ts",
   },
   {
+    name: "requests-wait-for-a-silent-peer",
+    rule: "R7",
+    class: "bodies",
+    file: "engine/replica/blocks/hedges.ts",
+    find: "if (context.isObserver) return;",
+    replace: "return;",
+    what: "A missing block is requested from one peer at a time, so a silent one stops a validator that the quorum needs.",
+    test: "test/engine/replica/blocks/hedges.test.ts",
+  },
+  {
     name: "carried-transactions-repeated",
     rule: "R1",
     class: "bodies",

@@ -11,6 +11,7 @@ import type { SyncRequest } from "../../../types/sync/sync_request.ts";
 import { isFastKind } from "../../../types/votes/fast_finality.ts";
 import { type Context, penalizePeer, sendRequest } from "../context.ts";
 import type { HashedHeader, ServedBlock } from "./catch_up_state.ts";
+import { sendHedged } from "./hedges.ts";
 import { parseBody, proposalOf } from "./recovery.ts";
 import { armSync } from "./sync_timer.ts";
 
@@ -20,6 +21,8 @@ const AHEAD_BYTES_MAX = 32 * 1024 * 1024;
 const PORTION_BLOCKS_MAX = 64;
 const PORTION_BYTES_MAX = 4 * 1024 * 1024;
 const REQUESTS_MAX = 4;
+/** A node that lacks more is catching up. Its responses are large, and copies would only slow it. */
+const HEDGED_BLOCKS_MAX = 8;
 
 type BlocksRequest = Extract<SyncRequest, { readonly type: "blocks" }>;
 
@@ -107,7 +110,9 @@ function askFor(context: Context, portion: readonly HashedHeader[], isFinal: boo
     hashes: portion.map(({ blockHash }) => blockHash),
     openingsFrom: begun?.openings.length ?? 0,
   } as const;
-  sendRequest(context, { request, candidates, blockHash: undefined });
+  const { finalQueue, catchUp } = context.blocks;
+  const isNearTip = begun === undefined && finalQueue.length + catchUp.ancestry.length <= HEDGED_BLOCKS_MAX;
+  (isNearTip ? sendHedged : sendRequest)(context, { request, candidates, blockHash: undefined });
 }
 
 /** True if only part of the openings came. A peer that has not opened a block serves it with none. */

@@ -40,6 +40,8 @@ export interface Blocks {
   readonly fastCounts: FastCounts;
   readonly work: PendingWork;
   tipView: View;
+  /** Missing transactions of blocks up to this view are requested without a grace period. */
+  noGraceUntilView?: View | undefined;
   /** `overdueMs`: Δ after it was certified. */
   certifiedTip: { readonly view: View; readonly blockHash: BlockHash; readonly overdueMs: number } | undefined;
   /** A quorum certified a state that differs from ours. */

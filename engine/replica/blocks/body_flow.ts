@@ -22,6 +22,9 @@ import { type Body, blockOf } from "./bodies.ts";
 import { ROOTS_KEPT } from "./execution.ts";
 import { findListed, isBranchKnown } from "./held.ts";
 
+/** After a fetch that was needed, missing transactions are requested at once for this many views. */
+const NO_GRACE_VIEWS = 16;
+
 export function checkBody(context: Context, effect: Extract<ConsensusEffect, { type: "checkBody" }>): void {
   const { blockHash, proposal, from } = effect;
   const find = (hash: ParsedTransaction["hash"]) => context.blocks.transactionCache.find(hash) ?? findListed(context, hash);
@@ -29,8 +32,16 @@ export function checkBody(context: Context, effect: Extract<ConsensusEffect, { t
   const body = context.blocks.bodies.open({ blockHash, proposal, from, find });
   context.blocks.transactionCache.noteOpened(proposal.transactionHashes);
   if (body.state !== "incomplete") return settle(context, body);
-  body.graceEndMs ??= context.nowMs + context.config.bodyGraceMs;
-  armBodyGrace(context);
+  const isGraceSkipped = !context.isObserver && proposal.header.view <= (context.blocks.noGraceUntilView ?? -1);
+  body.graceEndMs ??= context.nowMs + (isGraceSkipped ? 0 : context.config.bodyGraceMs);
+  if (isGraceSkipped) fetchMissing(context);
+  else armBodyGrace(context);
+}
+
+/** A response has brought transactions of this block. If it still lacks them, somebody keeps them from us, and waiting is of no use. */
+export function noteFetched({ blocks }: Context, blockHash: BlockHash): void {
+  const body = blocks.bodies.get(blockHash);
+  if (body?.state === "incomplete") blocks.noGraceUntilView = View.plus(body.proposal.header.view, NO_GRACE_VIEWS);
 }
 
 /** Records a block's transactions, inclusion lists and bid for validating its children, even before its body is complete: without a QC it

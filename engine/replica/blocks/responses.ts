@@ -9,9 +9,10 @@ import { armTimer, type Context, penalizePeer } from "../context.ts";
 import { acceptBoundary } from "../epochs/epoch_flow.ts";
 import type { ReplicaInput } from "../interface.ts";
 import { acceptBlocks, connectAncestry, isBodyUnderRoot, seekBlocks } from "./block_flow.ts";
-import { offerToBodies } from "./body_flow.ts";
+import { noteFetched, offerToBodies } from "./body_flow.ts";
 import { drainFinalQueue } from "./final_flow.ts";
 import { acceptHeaders, failHeaders, seekHeaders } from "./header_flow.ts";
+import { endHedge } from "./hedges.ts";
 import { parseBody, proposalOf } from "./recovery.ts";
 import { armSync } from "./sync_timer.ts";
 import { acceptVotedBlock } from "./voted_blocks.ts";
@@ -27,15 +28,19 @@ export function acceptResponse(context: Context, input: Extract<ReplicaInput, { 
   if (request.type === "headers" && response.type === "headers") return acceptHeaders(context, request, response, peer);
   if (request.type === "blocks" && response.type === "blocks") {
     if (!acceptBlocks(context, request, response, peer)) return;
+    endHedge(context, request);
     connectAncestry(context);
     drainFinalQueue(context);
     return proceed(context);
   }
-  if (request.type === "block" && response.type === "block")
-    return (pending.voter === undefined ? acceptBlock : acceptVotedBlock)(context, response, request.hash, peer);
+  if (request.type === "block" && response.type === "block") {
+    if (pending.voter !== undefined) return acceptVotedBlock(context, response, request.hash, peer);
+    return acceptBlock(context, response, request, peer);
+  }
   if (request.type === "transactions" && response.type === "transactions") {
     const source = { type: "peer", sender: { type: "relay", peer } } as const;
     const { transactions } = response;
+    if (pending.blockHash !== undefined && transactions.length > 0) noteFetched(context, pending.blockHash);
     if (transactions.length > 0) context.outbox.effects.push({ type: "verifyTransactions", source, transactions });
     return;
   }
@@ -45,7 +50,7 @@ export function acceptResponse(context: Context, input: Extract<ReplicaInput, { 
       if (view < request.fromView || view > request.toView) return penalizePeer(context, peer, "wrongResponse");
       context.feed({ type: "certificate", from: { type: "relay", peer }, certificate });
     }
-    return;
+    return endHedge(context, request);
   }
   if (request.type === "boundaries" && response.type === "boundaries") {
     const [first] = response.proofs;
@@ -62,11 +67,18 @@ function proceed(context: Context): void {
 
 /** Handles a certified block that consensus requested by hash, which covers header and body. An invalid signature or justification is
  *  dropped without blame: a peer that got the block by catch-up could not check it. */
-function acceptBlock(context: Context, response: Extract<SyncResponse, { type: "block" }>, wanted: BlockHash, peer: PeerKey): void {
+function acceptBlock(
+  context: Context,
+  response: Extract<SyncResponse, { type: "block" }>,
+  request: Extract<SyncRequest, { type: "block" }>,
+  peer: PeerKey,
+): void {
   const { block } = response;
+  const wanted = request.hash;
   if (block === undefined) return armTimer(context, "bodies", context.config.bodyRetryMs);
   const transactions = hashHeader(block.header) === wanted && isBodyUnderRoot(block) ? parseBody(context.parse, block) : undefined;
   if (transactions === undefined) return penalizePeer(context, peer, "wrongResponse");
+  endHedge(context, request);
   // The block is certified, so a quorum has checked its transactions' signatures.
   context.blocks.transactionCache.keepFetched(transactions);
   if (context.blocks.bodies.get(wanted) !== undefined) offerToBodies(context, transactions);
@@ -84,6 +96,7 @@ export function failRequest(context: Context, { requestId, unhelpful }: Extract<
   const request = context.requests.get(requestId)?.request;
   context.requests.delete(requestId);
   if (request === undefined) return;
+  context.hedges.delete(request);
   noteUnhelpful(context, request, unhelpful);
   // Only that peer may send the rest of the block's openings, so the block is fetched again from another.
   if (request.type === "blocks" && request.openingsFrom > 0) context.blocks.catchUp.served.delete(request.hashes[0] as BlockHash);
