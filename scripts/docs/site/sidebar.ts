@@ -23,7 +23,7 @@ export const CHAPTERS: readonly Chapter[] = [
     ),
   },
   { title: "Run a venue", pages: inFolder("venue", "markets feeds perpetuals settlement bridges shards fees genesis rent keys") },
-  { title: "Chaos testing", pages: inFolder("chaos", "faults scenarios reports simulator") },
+  { title: "Chaos testing", pages: inFolder("chaos", "faults scenarios reports simulator attacks") },
   {
     title: "Operate",
     pages: inFolder(

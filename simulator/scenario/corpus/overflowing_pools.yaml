@@ -2,7 +2,7 @@
 # yaml-language-server: $schema=../scenario.schema.json
 version: 1
 name: overflowing_pools
-seed: 5
+seed: 35301
 validators: 4
 protocol: { poolTransactionsMax: 32, blockTransactionsMax: 4 }
 workload: { clients: 8, perSecond: 250, mix: { transfer: 1 } }
