@@ -3,7 +3,7 @@
  *  Contract of `step`: pure and synchronous. The driver makes `durable` safe (written and synced) before it performs any
  *  effect of that step, and performs effects in order. Several steps of one turn may share one sync (R9). */
 
-import type { AwaitedVotes, LeaderStatus } from "../../consensus/interface.ts";
+import type { AwaitedVotes, ConsensusTimer, LeaderStatus } from "../../consensus/interface.ts";
 import type { ParsedTransaction, ParseResult, Receipts, Refusal, StateSnapshot, TransactionReceipt } from "../../types/application.ts";
 import type { OfferedBid } from "../../types/blocks/bid.ts";
 import type { Block, BlockHeader, Justification, Proposal, ProposalContents } from "../../types/blocks/block.ts";
@@ -48,23 +48,11 @@ import type { OpeningStatus } from "../sealing/opening/interface.ts";
 
 export type { BuildingMaterial, BundleGroup, Opportunity } from "../../types/blocks/building.ts";
 
-/** view, propose, resend, proof: consensus. sync: catch-up. bodies: grace before missing transactions are asked for, and repetition.
+/** sync: catch-up. bodies: grace before missing transactions are asked for, and repetition.
  *  republish: our clients' transactions that still wait are published again. lists: a newer inclusion list may be sent.
  *  opening: what the opening of sealed lanes waits for. overdue: certified content that is not final becomes work. relay: M9.
  *  hedge: an open request is sent to another peer too. */
-export type ReplicaTimer =
-  | "view"
-  | "propose"
-  | "resend"
-  | "proof"
-  | "sync"
-  | "bodies"
-  | "republish"
-  | "lists"
-  | "opening"
-  | "overdue"
-  | "relay"
-  | "hedge";
+export type ReplicaTimer = ConsensusTimer | "sync" | "bodies" | "republish" | "lists" | "opening" | "overdue" | "relay" | "hedge";
 
 /** Where a batch of transactions came from: our own RPC, or a peer (gossip, or an answer to a body request). */
 export type TransactionSource = { readonly type: "client" } | { readonly type: "peer"; readonly sender: Sender };
