@@ -9,8 +9,8 @@ import type { LeaderStatus } from "./interface.ts";
 
 /** LT3: budgets are renewed after this many rotations. The view number decides, so all validators renew them together. */
 export const BUDGET_ROUNDS = 16;
-/** LT3: each rotation adds at least this part of the median estimate to a budget. */
-const ALLOWANCE_DELTAS = 2 / 3;
+/** LT3: each rotation adds at least this part of the median estimate, or of twice `deltaMsMin`, to a budget. */
+const ALLOWANCE_DELTAS = 1 / 3;
 /** LT3: a view that ends in a KC uses at least this part of the budget, however short it was. */
 const KEPT_VIEW_COST = 1 / 4;
 /** Parts of the total weight, as divisors. */
@@ -85,7 +85,8 @@ export class LeaderTimes {
     const deltaMs = this.#reachedBy(THIRD, backedOffMs);
     const usualMs = this.#reachedBy(THIRD, (estimate) => estimate.meanMs ?? deltaMsOf(estimate, bounds));
     // Not Δ: a faulty leader's own estimate and one delayed view of an honest leader are enough to raise that.
-    const budgetMs = this.#budgetRounds * Math.max(usualMs, ALLOWANCE_DELTAS * this.#reachedBy(HALF, backedOffMs));
+    const medianMs = Math.max(2 * bounds.deltaMsMin, this.#reachedBy(HALF, backedOffMs));
+    const budgetMs = this.#budgetRounds * Math.max(usualMs, ALLOWANCE_DELTAS * medianMs);
     this.#budgetMs = budgetMs;
     const record = this.#leaders[leader] as Leader;
     const { estimate, missed } = record;
