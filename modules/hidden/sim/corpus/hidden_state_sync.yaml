@@ -2,7 +2,7 @@
 # yaml-language-server: $schema=../../../../simulator/scenario/scenario.schema.json
 version: 1
 name: hidden_state_sync
-seed: 2334
+seed: 23341
 validators: 6
 protocol: { deltaMsMin: 100, deltaMsMax: 2000, proofDelayMs: 50, commonHeightsApart: 8, joiningLead: 16, snapshotBlocks: 16 }
 topology: { type: uniform, delayMs: 35ms..45ms }

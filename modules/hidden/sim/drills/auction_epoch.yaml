@@ -27,5 +27,6 @@ workload: { clients: 1, perSecond: 1 }
 # With one validator down and one lying, two true shares are too few. So the opening waits for the new validator.
 faults:
   - { type: kill, validator: 1, at: 6s }
-phases: { faultsMs: 20s, settleMsMax: 1m }
+# The killed validator returns when the faults end, so the change must be over by then.
+phases: { faultsMs: 24s, settleMsMax: 1m }
 expect: pass
