@@ -2,7 +2,7 @@
 
 import { createBlstSuite } from "../../crypto/bls_blst.ts";
 import { ed25519PublicKeyOf, signEd25519, verifyEd25519 } from "../../crypto/ed25519_noble.ts";
-import { chainIdOf, genesisBlockHash, sha256, validatorSetContext } from "../../crypto/hashes.ts";
+import { chainIdOf, genesisBlockHash, sha256, useHashPairs, validatorSetContext } from "../../crypto/hashes.ts";
 import { finalityOf, withFinality } from "../../crypto/planned_finality.ts";
 import { revisionOf, withRevision } from "../../crypto/planned_revision.ts";
 import { nobleGroup } from "../../crypto/sealing/noble_group.ts";
@@ -105,6 +105,7 @@ export function createWorld(scenario: Scenario, options: WorldOptions): World {
   const { modules, tier, switches, change = (same) => same } = options;
   // Y1: as a node does at its start.
   useNativeBytes();
+  useHashPairs(pairHasher.hashPairs);
   const bls: BlsSuite = options.bls ?? (tier === "fast" ? createFastBls() : createBlstSuite());
   const ed25519 = tier === "fast" ? createFastEd25519() : REAL_ED25519;
   const blsSecretKeys = keySeedsOf(scenario, "bls").map((seed) => bls.deriveSecretKey(seed));
