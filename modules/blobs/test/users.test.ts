@@ -8,6 +8,7 @@ import { failureResponse } from "../../../node/rpc/http/errors.ts";
 import { openBrowser } from "../../../scripts/bench/chromium.ts";
 import { startTestnet } from "../../../scripts/entries/testnet.ts";
 import { createNativeClient } from "../../../test/support/native_client.ts";
+import "../../../test/support/native_routines.ts";
 import { checkLayout, DESK, WAIT_MS_MAX, watchErrors } from "../../../test/testnet/dashboard_journeys.ts";
 import { executable, hasNoBrowser } from "../../../test/testnet/example_page.ts";
 

@@ -2,6 +2,7 @@
 
 import t from "tap";
 import { runScenario } from "../../../simulator/run.ts";
+import "../../../test/support/native_routines.ts";
 import { modules, readCorpusScenario } from "../../../test/support/simulator.ts";
 import { eventsOf } from "../sim/books.ts";
 import { compareLending } from "../sim/comparison.ts";

@@ -4,6 +4,8 @@ import { execFile } from "node:child_process";
 import process from "node:process";
 import { setTimeout as pause } from "node:timers/promises";
 import { ClientError, margin, markets, oracles, testnetAccount } from "../../../client/index.ts";
+import { testnetSeed } from "../../../client/testnet.ts";
+import { createEd25519Signer } from "../../../crypto/ed25519_sodium.ts";
 import { commandLineOf, OWN_RUNTIME, PROJECT_ROOT } from "../../../node/command/runtimes.ts";
 import { startTestnet } from "../../../scripts/entries/testnet.ts";
 import { createNativeClient } from "../../../test/support/native_client.ts";
@@ -22,7 +24,12 @@ export async function serveVenue(module = "margin") {
     createNativeClient({ url: net.url, account: testnetAccount(index) })
       .use(margin)
       .use(markets);
-  const reporters = REPORTERS.map((index) => clientOf(index).use(oracles));
+  /** Reporters send for as long as a test runs, so they sign natively and bypass the testnet's proxy, which runs in this process. */
+  function reporterOf(index: number) {
+    const account = { id: testnetAccount(index).id, sign: createEd25519Signer(testnetSeed(index)) };
+    return createNativeClient({ url: net.urls, account }).use(margin);
+  }
+  const reporters = REPORTERS.map((index) => reporterOf(index).use(oracles));
   const price = { now: "50000" };
   const ending = new AbortController();
   async function report(): Promise<void> {
@@ -60,6 +67,7 @@ export async function serveVenue(module = "margin") {
   return {
     net,
     clientOf,
+    reporterOf,
     start,
     sealstone: (line: string): Promise<string> => start("scripts/sealstone.ts", line).output,
     async setMark(mark: string): Promise<void> {

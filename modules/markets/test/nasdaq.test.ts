@@ -1,6 +1,7 @@
 /** One hour of AAPL on Nasdaq, 91,997 messages, through the book of either version. */
 
 import t from "tap";
+import "../../../test/support/native_routines.ts";
 import { modules } from "../../../test/support/simulator.ts";
 import { readVectorText } from "../../../test/support/vectors.ts";
 import { comparedGenesis, FULL_LIMITS } from "../sim/compared_chain.ts";

@@ -124,8 +124,8 @@ class Replay implements Replayed {
   executions = 0;
   namedMakers = 0;
   readonly #chain: LocalChain;
-  /** The open orders by the file, in the order of their arrival. */
-  readonly #open = new Map<number, Message>();
+  /** The open orders by the file: for each side and price by id, in the order of their arrival. */
+  readonly #open = { buy: new Map<number, Map<number, Message>>(), sell: new Map<number, Map<number, Message>>() };
   #pending: MarketOperation[] = [];
   #best = { buy: 0, sell: Number.POSITIVE_INFINITY };
 
@@ -137,10 +137,10 @@ class Replay implements Replayed {
     const { type, id, side, price } = message;
     if (type === "executed") return this.#execute(message);
     if (type === "new") {
-      this.#open.set(id, message);
+      this.#levelOf(message).set(id, message);
       this.#pending.push(placeOf(message));
     } else if (type === "deleted") {
-      this.#open.delete(id);
+      this.#levelOf(message).delete(id);
       this.#pending.push(cancelOf(message));
     } else {
       this.#reduce(message);
@@ -165,10 +165,11 @@ class Replay implements Replayed {
     }
   }
 
-  #reduce({ id, size }: Message): void {
-    const before = this.#open.get(id) as Message;
-    if (before.size > size) this.#open.set(id, { ...before, size: before.size - size });
-    else this.#open.delete(id);
+  #reduce(message: Message): void {
+    const [{ id, size }, level] = [message, this.#levelOf(message)];
+    const before = level.get(id) as Message;
+    if (before.size > size) level.set(id, { ...before, size: before.size - size });
+    else level.delete(id);
   }
 
   /** On Nasdaq a reduced order keeps its place, and here it does not (X23). So the whole level enters again in its order. */
@@ -176,8 +177,14 @@ class Replay implements Replayed {
     this.#pending.push(...resting.map(cancelOf), ...this.#queueAt(level).map(placeOf));
   }
 
-  #queueAt({ side, price }: Message): readonly Message[] {
-    return [...this.#open.values()].filter((each) => each.price === price && each.side === side);
+  #queueAt(message: Message): readonly Message[] {
+    return [...this.#levelOf(message).values()];
+  }
+
+  #levelOf({ side, price }: Message): Map<number, Message> {
+    const level = this.#open[side].get(price) ?? new Map<number, Message>();
+    this.#open[side].set(price, level);
+    return level;
   }
 
   #runBlock(takers: readonly Plan[]) {

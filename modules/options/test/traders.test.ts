@@ -41,7 +41,7 @@ t.test("use(options): series are listed, marked, traded and settled", async (t) 
   await t.test("X95, X105: after the settlement, history keeps the symbols", (t) => checkSettlement(t, venue));
 });
 
-async function startReporters(t: Test, { clientOf, start }) {
+async function startReporters(t: Test, { reporterOf, start }) {
   const rows = [45_000, 50_000, 55_000].map((strike) => ({ name: `BTC-${expiry}-${strike}-C`, forward: 50_100, iv: 0.6 }));
   const server = createServer((_, response) => response.end(JSON.stringify({ last: 50_000, rows })));
   await once(server.listen(0, "127.0.0.1"), "listening");
@@ -58,7 +58,7 @@ async function startReporters(t: Test, { clientOf, start }) {
   const command = start("scripts/sealstone.ts", `reporter ${file} --from ${REPORTERS[2]}`);
   const surface = { feed: "BTC/USD", expiry, forward: "50100", volatilities: { 45000: "60%", 55000: "60%" } };
   const reporting = REPORTERS.slice(0, 2).map(async (index) => {
-    const reporter = clientOf(index).use(options).options;
+    const reporter = reporterOf(index).use(options).options;
     for (; !ending.signal.aborted; await pause(700))
       await reporter
         .report([surface], { ...FAST, signal: ending.signal })
