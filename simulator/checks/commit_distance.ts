@@ -16,8 +16,10 @@ export function createCommitDistanceChecker({ honest }: Pick<CheckedCluster, "ho
   const states = new Map([...honest].map((validator) => [validator, { interval: 0, missed: 0, committedHeight: 0 }]));
   return {
     invariant: "progress",
-    interests: ["finalized"],
+    interests: ["finalized", "stopped"],
     observe(fact) {
+      // A script has crashed it. It will catch up, which stores one certificate for a whole page of blocks.
+      if (fact.type === "stopped") states.delete(fact.validator);
       const state = fact.type === "finalized" ? states.get(fact.validator) : undefined;
       if (fact.type !== "finalized" || state === undefined) return undefined;
       for (const { header, certificate } of fact.blocks) {

@@ -8,8 +8,9 @@ import { ScenarioError } from "../../simulator/run.ts";
 import { on, scenario } from "../../simulator/scenario/build.ts";
 import { expandSeed } from "../../simulator/scenario/expand.ts";
 import type { Scenario } from "../../simulator/scenario/manifest.ts";
+import { seedWithRevision } from "../../simulator/scenario/revision.ts";
 import type { Fact } from "../../simulator/trace/facts.ts";
-import { readCorpusScenario, runScenario } from "../support/simulator.ts";
+import { modules, readCorpusScenario, runScenario } from "../support/simulator.ts";
 
 /** Seeds whose hashes are compared between processes: clusters of several sizes, with Byzantine validators and without. */
 const SEEDS = [3, 8, 11];
@@ -29,7 +30,7 @@ t.test("runScenario: observers listen, the trace is the same", async (t) => {
 
 t.test("simulate: two processes, Node and Deno, the same trace hash", async (t) => {
   const runtimes = [findRuntime("node"), findRuntime("deno")].filter((runtime) => runtime !== undefined);
-  const hashes: string[] = SEEDS.map((seed) => runScenario(expandSeed(seed)).traceHash);
+  const hashes: string[] = SEEDS.map((seed) => runScenario(seedWithRevision(expandSeed(seed), modules)).traceHash);
   for (const runtime of runtimes) {
     for (const [index, seed] of SEEDS.entries()) {
       const args = scriptArgs(runtime.name, "scripts/simulate.ts", ["--seed", String(seed), "--json"]);

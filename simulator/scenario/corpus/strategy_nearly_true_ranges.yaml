@@ -4,7 +4,7 @@
 # yaml-language-server: $schema=../scenario.schema.json
 version: 1
 name: strategy_nearly_true_ranges
-seed: 1607
+seed: 1612
 validators: 4
 topology: { type: uniform, delayMs: [1, 4] }
 protocol: { heartbeatMs: 40, proposeDelayMs: 0 }

@@ -3,7 +3,7 @@
 # yaml-language-server: $schema=../scenario.schema.json
 version: 1
 name: strategy_wrong_header
-seed: 732
+seed: 737
 validators: 4
 topology: { type: uniform, delayMs: [1, 4] }
 protocol: { deltaMsMin: 20, deltaMsMax: 60, heartbeatMs: 20, proposeDelayMs: 0 }
