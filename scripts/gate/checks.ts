@@ -33,7 +33,7 @@ const LONG_SCENARIOS = ["broken_connections", "one_key_twice", "members_partitio
 const PURE_PROJECT = "scripts/gate/tsconfig.pure.json";
 /** Compilers and simulations make much short-lived garbage, and need a tenth less time with a large young generation. */
 const LARGE_HEAP_SCRIPTS = /\/(tsc|eslint\.js|tidy\.ts|simulate\.ts)$/;
-const LARGE_HEAP_FLAGS = OWN_RUNTIME === "node" ? ["--min-semi-space-size=64", "--max-semi-space-size=64"] : [];
+export const LARGE_HEAP_FLAGS = ["--min-semi-space-size=64", "--max-semi-space-size=64"];
 /** A slice takes about two minutes. */
 const MUTANT_SLICES = 40;
 
@@ -44,7 +44,10 @@ export function listChecks(deno: Runtime | undefined): Check[] {
     group,
     gate: "quick",
     command: process.execPath,
-    args: [...(LARGE_HEAP_SCRIPTS.test(script) ? LARGE_HEAP_FLAGS : []), ...scriptArgs(OWN_RUNTIME, script, args)],
+    args: [
+      ...(OWN_RUNTIME === "node" && LARGE_HEAP_SCRIPTS.test(script) ? LARGE_HEAP_FLAGS : []),
+      ...scriptArgs(OWN_RUNTIME, script, args),
+    ],
   });
   const tsc = (name: string, folder: string): Check => {
     const cache = join(CACHE, "types", `${name.replace(/\W/g, "_")}.tsbuildinfo`);

@@ -3,7 +3,7 @@
 import { relative } from "node:path";
 import { PROJECT_ROOT, type Runtime, type RuntimeName, scriptArgs } from "../../node/command/runtimes.ts";
 import { BATCH_VARIABLE, LEAK_EXIT_CODE, splitBatch } from "./batch_output.ts";
-import type { Check } from "./checks.ts";
+import { type Check, LARGE_HEAP_FLAGS } from "./checks.ts";
 import { environmentOf } from "./environment.ts";
 import type { Job } from "./jobs.ts";
 import { type ProcessResult, runProcess } from "./processes.ts";
@@ -37,6 +37,8 @@ const CHECK_DEADLINE_MS = 2_100_000;
 const DEADLINE_FACTOR = 8;
 const DENO_PRELOAD = "test/support/deno_tap.ts";
 const BATCH_PROCESS = "scripts/gate/batch_process.ts";
+/** Files that mostly simulate. None of them measures its own memory. */
+const LARGE_HEAP_FILES = /\/(cluster|model|model_comparison|simulation|nasdaq)\.test\.ts$/;
 
 export async function runJob({ work, hasPeers, seconds }: Job, { endMs, report: onOutcome, signal }: JobRun): Promise<void> {
   if (signal.aborted) return;
@@ -64,7 +66,8 @@ export async function runJob({ work, hasPeers, seconds }: Job, { endMs, report: 
 }
 
 function argsOf(runtime: RuntimeName, file: string): string[] {
-  return runtime === "deno" ? ["run", "-A", "--no-prompt", "--preload", DENO_PRELOAD, file] : scriptArgs("node", file, []);
+  if (runtime === "deno") return ["run", "-A", "--no-prompt", "--preload", DENO_PRELOAD, file];
+  return [...(LARGE_HEAP_FILES.test(file) ? LARGE_HEAP_FLAGS : []), ...scriptArgs("node", file, [])];
 }
 
 function outcomeOfCheck({ name, command, args }: Check, result: ProcessResult): Outcome {
