@@ -24,9 +24,9 @@ async function main(args: readonly string[]): Promise<number> {
   return run(parsed.options, modules);
 }
 
-async function run({ mutants, seconds, jobs, json, isQuick }: MutantOptions, modules: readonly SimulatedModule[]): Promise<number> {
+async function run({ mutants, seconds, jobs, json }: MutantOptions, modules: readonly SimulatedModule[]): Promise<number> {
   const output = createOutput({ json, stdout: process.stdout, stderr: process.stderr, nowMs: () => performance.now() });
-  const mutationRun = createMutationRun(modules, { isQuick: isQuick === true });
+  const mutationRun = createMutationRun(modules);
   process.on("exit", () => mutationRun.endAll());
   for (const signal of END_SIGNALS) process.on(signal, () => process.exit(INTERRUPTED_EXIT_CODE));
   const results = await runBounded<MutationResult>(

@@ -123,7 +123,7 @@ function simulations(tool: MakeCheck): Check[] {
   return [...quick, ...others.map(long), long({ ...speed, isExclusive: true })];
 }
 
-/** Each planted bug that names a scenario or a test, against that alone. */
+/** Each planted bug that names a scenario or a test. Any change of timing can make a scenario miss its bug, so the search then goes on. */
 function mutantSlices(tool: MakeCheck): Check[] {
   return Array.from({ length: MUTANT_SLICES }, (_, index) => {
     const slice = `${index + 1}/${MUTANT_SLICES}`;

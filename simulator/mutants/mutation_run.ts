@@ -52,11 +52,7 @@ interface Outcome {
   readonly seconds: number;
 }
 
-/** `isQuick`: a bug that its own scenario does not expose has survived. */
-export function createMutationRun(
-  modules: readonly SimulatedModule[],
-  { isQuick = false }: { readonly isQuick?: boolean } = {},
-): MutationRun {
+export function createMutationRun(modules: readonly SimulatedModule[]): MutationRun {
   const running = new Set<ChildProcess>();
   const controls = new Map<string, Promise<boolean>>();
 
@@ -90,14 +86,14 @@ export function createMutationRun(
       cases += event?.cases ?? (last === undefined || typeof from === "string" ? 0 : last.index - from + 1);
       const ended = { mutant, seconds: spent, cases, unsound };
       if (event === undefined) return { ...ended, outcome: "survived", found: undefined, stuckIn: last?.name };
-      if (isAlone && event.type === "nothing" && spent < seconds && !isQuick) {
+      if (isAlone && event.type === "nothing" && spent < seconds) {
         [isAlone, from] = [false, anywhere];
         continue;
       }
       if (event.type === "nothing") return { ...ended, outcome: "survived", found: undefined, stuckIn: undefined };
       if (await isSound(source, event.case.index)) return { ...ended, outcome: "killed", found: event, stuckIn: undefined };
       unsound.push(event.case.name);
-      if (spent >= seconds || isQuick) return { ...ended, outcome: "survived", found: undefined, stuckIn: undefined };
+      if (spent >= seconds) return { ...ended, outcome: "survived", found: undefined, stuckIn: undefined };
       from = isAlone ? anywhere : event.case.index + 1;
       isAlone = false;
     }

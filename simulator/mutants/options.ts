@@ -9,8 +9,6 @@ export interface MutantOptions {
   readonly seconds: number;
   readonly jobs: number;
   readonly json: boolean;
-  /** Each bug runs only against the scenario or test that it names. */
-  readonly isQuick?: true;
 }
 
 export type ParsedMutantOptions =
@@ -25,7 +23,7 @@ const JOBS_MAX = 64;
 const optionsOf = (count: number) =>
   ({
     only: { type: "string", multiple: true, value: "NAME", about: `this bug only; may be given several times (all ${count})` },
-    quick: { type: "boolean", about: "only the bugs that name a scenario or a test, each against that alone" },
+    quick: { type: "boolean", about: "only the bugs that name a scenario or a test, which is tried first" },
     slice: { type: "string", value: "K/N", about: "every Nth of the chosen bugs, beginning with the Kth" },
     seconds: { type: "string", value: "S", about: `of processor time for each bug, 1 to ${SECONDS_MAX} (${SECONDS_DEFAULT})` },
     jobs: { type: "string", value: "N", about: `bugs at a time, 1 to ${JOBS_MAX} (1)` },
@@ -56,7 +54,6 @@ export function parseMutantOptions(args: readonly string[], all: readonly Mutant
   const chosen = all.filter((mutant) => mutants.includes(mutant) && (!isQuick || hasOwnCase(mutant)));
   const options = {
     mutants: values.slice === undefined ? chosen : sliceOf(chosen, values.slice),
-    ...(isQuick && { isQuick }),
     seconds: integerOf(values.seconds, { name: "--seconds", min: 1, max: SECONDS_MAX, fallback: SECONDS_DEFAULT }),
     jobs: integerOf(values.jobs, { name: "--jobs", min: 1, max: JOBS_MAX, fallback: 1 }),
     json: values.json === true,

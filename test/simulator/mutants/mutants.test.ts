@@ -79,7 +79,6 @@ t.test("parseMutantOptions: the slices of --quick hold each bug that names its o
   const names = (mutants) => mutants.map(({ name }) => name).sort();
   const slices = [1, 2, 3].map((nth) => optionsOf("--quick", "--slice", `${nth}/3`));
   t.same(names(slices.flatMap(({ mutants }) => mutants)), names(MUTANTS.filter(({ scenario, test }) => scenario ?? test)));
-  t.ok(slices.every(({ isQuick }) => isQuick));
   for (const slice of ["0/3", "4/3", "3", "1/99999"]) t.throws(() => optionsOf("--slice", slice), /--slice takes K\/N/);
   const { name } = MUTANTS.find(({ scenario, test }) => !(scenario ?? test));
   t.throws(() => optionsOf("--quick", "--only", name), /names no scenario or test/);
