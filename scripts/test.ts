@@ -4,6 +4,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { EXIT_CODES } from "../node/command/failure.ts";
+import { pinPrebuild } from "../node/command/prebuild.ts";
 import { END_SIGNALS, INTERRUPTED_EXIT_CODE, runCommand } from "../node/command/run.ts";
 import { findRuntime, OWN_RUNTIME, PROJECT_ROOT, type Runtime } from "../node/command/runtimes.ts";
 import { changedPaths, turnOf } from "./gate/checkout.ts";
@@ -50,7 +51,10 @@ async function runGate(catalogue: Catalogue, options: Options): Promise<number> 
   const earlier = (progress?.passed ?? []).filter(({ name }) => asked.has(name));
   if (earlier.length > 0) print(`${earlier.length} of ${asked.size} tasks have passed on these sources in an earlier run, and are counted`);
   const jobs = selectJobs(catalogue, options, new Set(earlier.map(({ name }) => name)));
-  if (jobs.some(({ work }) => work.type === "files")) await providePrebuild();
+  if (jobs.some(({ work }) => work.type === "files")) {
+    await providePrebuild();
+    pinPrebuild();
+  }
   const ran = await runJobs(jobs, options, progress);
   outcomes.push(...earlier, ...ran.outcomes);
 

@@ -4,7 +4,7 @@
 
 import { createHash } from "node:crypto";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import process from "node:process";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { moduleFile } from "./module_file.ts";
@@ -44,12 +44,15 @@ export const PREBUILDS = join(CACHE, "prebuilds");
 /** npm writes it with each installation. */
 const INSTALLED = join("node_modules", ".package-lock.json");
 const NAME_DIGITS = 32;
+const PINNED_VARIABLE = "SEALSTONE_PREBUILD";
 
 /** The directory for the prebuild of the current sources, whether or not it exists. Undefined if the sources must run: on Deno, in the
  *  package, without an npm installation, and with SEALSTONE_SOURCES set. */
 export function prebuildDirectory(): string | undefined {
   const isCheckout = moduleFile(".ts") === ".ts";
   if (OWN_RUNTIME !== "node" || !isCheckout || (process.env.SEALSTONE_SOURCES ?? "") !== "") return undefined;
+  const pinned = process.env[PINNED_VARIABLE] ?? "";
+  if (dirname(pinned) === PREBUILDS && existsSync(pinned)) return pinned;
   if (current === undefined) {
     current = { name: prebuildNameOf(PROJECT_ROOT) };
     queueMicrotask(() => {
@@ -57,6 +60,12 @@ export function prebuildDirectory(): string | undefined {
     });
   }
   return current.name === undefined ? undefined : join(PREBUILDS, current.name);
+}
+
+/** Makes this process and all that it starts use the present prebuild, even if a source changes meanwhile. Hashing the sources is a tenth
+ *  of a short command's time, and the slowest tests start dozens each. */
+export function pinPrebuild(): void {
+  process.env[PINNED_VARIABLE] = prebuildDirectory() ?? "";
 }
 
 /** Processes that start together hash the sources only once. */

@@ -1,12 +1,13 @@
 /** The prebuild: what names it, that its programs run, and that nothing depends on its being there. */
 
 import { execFileSync } from "node:child_process";
-import { existsSync, mkdirSync, readdirSync, renameSync, rmSync, utimesSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync, utimesSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import process from "node:process";
 import t from "tap";
 import {
   findPrebuilt,
+  PREBUILDS,
   PREBUILT_FOLDERS,
   PREBUILT_PROGRAMS,
   prebuildDirectory,
@@ -98,4 +99,23 @@ t.test("commandLineOf: validators of a testnet run the prebuild, unless the sour
   process.env.SEALSTONE_SOURCES = "1";
   t.teardown(() => void Reflect.deleteProperty(process.env, "SEALSTONE_SOURCES"));
   t.equal(fileOf(), join(PROJECT_ROOT, "scripts/programs/launcher.ts"));
+});
+
+t.test("prebuildDirectory: a pinned prebuild counts only if it exists in this checkout", ONLY_WITH_PREBUILDS, async (t) => {
+  const current = prebuildDirectory();
+  const before = process.env.SEALSTONE_PREBUILD;
+  mkdirSync(PREBUILDS, { recursive: true });
+  const pinned = mkdtempSync(join(PREBUILDS, "pinned-"));
+  t.teardown(() => {
+    rmSync(pinned, { recursive: true, force: true });
+    if (before === undefined) Reflect.deleteProperty(process.env, "SEALSTONE_PREBUILD");
+    else process.env.SEALSTONE_PREBUILD = before;
+  });
+  const directoryWith = (value: string) => {
+    process.env.SEALSTONE_PREBUILD = value;
+    return prebuildDirectory();
+  };
+  t.equal(directoryWith(pinned), pinned);
+  t.equal(directoryWith(`${pinned}-missing`), current);
+  t.equal(directoryWith(PROJECT_ROOT), current);
 });
