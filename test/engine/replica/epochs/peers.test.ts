@@ -45,7 +45,8 @@ t.test("E11: a peer that began with a snapshot proves blocks of an earlier epoch
 t.test("E8: a penalty in the step that ends an epoch hits the offender, and not whoever gets its index", async (t) => {
   // In this seed the equivocating commit vote of validator 3 completes the closing block's CC, and validator 4 takes its index.
   const facts = [];
-  const { violation } = runScenario(seedWithFastFinality(expandEpochSeed(128)), { observers: [(fact) => facts.push(fact)] });
+  const scenario = { ...seedWithFastFinality(expandEpochSeed(128)), seed: 1002 };
+  const { violation } = runScenario(scenario, { observers: [(fact) => facts.push(fact)] });
   t.equal(violation, undefined);
   const endsEpoch = ({ atUs, validator }) =>
     facts.some((fact) => fact.type === "epochBegan" && fact.atUs === atUs && fact.validator === validator);
