@@ -44,16 +44,16 @@ t.test("FF14: the last fast block gets a CC above it also if all validators rest
 });
 
 t.test("FF14: leaders name every multiple of 16, but only with fast finality", async (t) => {
+  // So many that a standard chain does not name them all by chance.
+  const multiples = Array.from({ length: 12 }, (_, index) => 16 * (index + 1));
   function namedWith(finality: string): number[] {
     const { cluster, node } = start({ count: 7, delayMs: [1, 30], finality });
     keepBusy(cluster);
-    cluster.run({ forMs: 60_000, until: () => node.finalized.length >= 90 });
-    return [16, 32, 48, 64, 80].map(
-      (multiple) => node.finalized.find(({ header }) => header.executedHeight >= multiple).header.executedHeight,
-    );
+    cluster.run({ forMs: 60_000, until: () => node.finalized.length >= 202 });
+    return multiples.map((multiple) => node.finalized.find(({ header }) => header.executedHeight >= multiple).header.executedHeight);
   }
-  t.same(namedWith("fast"), [16, 32, 48, 64, 80]);
-  t.notSame(namedWith("standard"), [16, 32, 48, 64, 80]);
+  t.same(namedWith("fast"), multiples);
+  t.notSame(namedWith("standard"), multiples);
 });
 
 t.test("FF14: a page of headers ends at a CC if it has one", async (t) => {
