@@ -12,7 +12,6 @@ export interface Change {
 /** The revision that new chains start with. */
 export const LATEST_REVISION = 1;
 
-/** By name, for example `rowDeposits: { revision: 1, without: "Anybody can fill a table for the price of its fees." }`. */
 export const CHANGES = {
   skipsWithoutAll: {
     revision: 1,
@@ -21,6 +20,14 @@ export const CHANGES = {
   ordinaryRuns: {
     revision: 1,
     without: "With fast finality, one validator can prevent every commit certificate, which stops bridges and older SDKs.",
+  },
+  pricedWork: {
+    revision: 1,
+    without: "Gas counts slots and not work, so a few cents buy a block that takes many seconds.",
+  },
+  rowDeposits: {
+    revision: 1,
+    without: "Anybody can fill some tables for little more than the fees, which locks out all other users.",
   },
 } as const satisfies Readonly<Record<string, Change>>;
 

@@ -4,6 +4,7 @@
 import { isTrailing } from "../schema/fields.ts";
 import type { Shape } from "../schema/index.ts";
 import { encodeUtf8 } from "../schema/utf8.ts";
+import { type CostDeclaration, type Costs, costsOf } from "./costs.ts";
 import { DeclarationError, findMistakes } from "./declaration_check.ts";
 import { createLayout, type Fields, type Layout } from "./layout.ts";
 import type { LegacyPlacement } from "./legacy.ts";
@@ -31,7 +32,7 @@ export interface QueryDeclaration {
   readonly output: Shape;
 }
 
-export interface ModuleDeclaration {
+export interface ModuleDeclaration extends CostDeclaration {
   /** From 1 to 255, and unique on a chain. */
   readonly id: number;
   readonly name: string;
@@ -97,6 +98,7 @@ export interface ModuleApi {
   readonly errors: Named<ErrorApi>;
   readonly queries: Named<QueryApi>;
   readonly legacy: LegacyPlacement | undefined;
+  readonly costs: Costs;
   /** What validators must agree on, for the declaration's hash. Queries and the wording of errors are not part of it. */
   readonly bytes: Uint8Array;
 }
@@ -114,6 +116,7 @@ export interface ApiOf<D extends ModuleDeclaration> {
   readonly errors: { readonly [K in keyof SectionOf<D, "errors">]: ErrorApi };
   readonly queries: QueryApis<SectionOf<D, "queries">>;
   readonly legacy: D extends { readonly legacy: infer L extends LegacyPlacement } ? L : undefined;
+  readonly costs: Costs;
   readonly bytes: Uint8Array;
 }
 
@@ -134,6 +137,7 @@ export function defineModule<const D extends ModuleDeclaration>(declaration: D):
     errors: numbered(declaration.errors, (name, number, advice) => ({ name, code: ERROR_CODE_FIRST + number, advice })),
     queries: numbered(declaration.queries, (name, number, { path, input, output }) => ({ name, number, path, input, output })),
     legacy,
+    costs: costsOf(declaration),
   };
   return { ...api, bytes: canonicalBytes(api) } satisfies ModuleApi as unknown as ApiOf<D>;
 }

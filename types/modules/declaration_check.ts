@@ -3,6 +3,7 @@
 import { meantHint } from "../near.ts";
 import { isTrailing } from "../schema/fields.ts";
 import { type Field, fieldOfKind } from "../schema/index.ts";
+import { COST_KEYS, DECLARED_GAS_MAX, HOOK_WORK_MAX } from "./costs.ts";
 import { bytesOfFields, type Fields } from "./layout.ts";
 import * as limits from "./limits.ts";
 
@@ -21,7 +22,8 @@ export class DeclarationError extends Error {
   }
 }
 
-export const DECLARATION_KEYS = ["id", "name", "version", "parameters", "tables", "operations", "events", "errors", "queries"] as const;
+const HASHED_KEYS = ["id", "name", "version", "parameters", "tables", "operations", "events", "errors"] as const;
+export const DECLARATION_KEYS = [...HASHED_KEYS, "queries", ...COST_KEYS] as const;
 
 type Unchecked = Readonly<Record<string, unknown>>;
 type Report = (place: string, message: string) => void;
@@ -72,7 +74,34 @@ export function findMistakes(declaration: unknown, keys: readonly string[] = [..
   for (const [place, advice] of section("errors", limits.ERRORS_MAX, RESULT_NAMES)) checkAdvice(advice, place, report);
   for (const [place, query] of section("queries", limits.QUERIES_MAX, MODULE_CLIENT_NAMES)) checkQuery(query, place, report);
   checkDistinct(declaration, ["tables", "operations", "queries"], "", report);
+  checkCosts(declaration, report);
   return mistakes;
+}
+
+function checkCosts(declaration: Unchecked, report: Report): void {
+  const { hookWork, hasCache } = declaration;
+  const entriesFor = (key: string, section: string): [string, unknown][] => {
+    const names = Object.keys(isRecord(declaration[section]) ? declaration[section] : {});
+    const entries = declaration[key] ?? {};
+    if (!isRecord(entries)) report(key, `expected an object whose keys are names of ${section}`);
+    const all = Object.entries(isRecord(entries) ? entries : {});
+    for (const [name] of all) if (!names.includes(name)) report(`${key}.${name}`, `is none of the ${section}${meantHint(name, names)}`);
+    return all.map(([name, entry]) => [`${key}.${name}`, entry]);
+  };
+  for (const [place, gas] of entriesFor("gas", "operations")) checkInteger(gas, 1, DECLARED_GAS_MAX, place, report);
+  for (const [place, rule] of entriesFor("rows", "tables")) checkRowRule(rule, place, report);
+  if (hookWork !== undefined) checkInteger(hookWork, 1, HOOK_WORK_MAX, "hookWork", report);
+  if (hasCache !== undefined && typeof hasCache !== "boolean") report("hasCache", "expected true or false");
+}
+
+function checkRowRule(rule: unknown, place: string, report: Report): void {
+  if (rule === "operator") return;
+  if (isRecord(rule) && rule.deposit === true) {
+    checkKeys(rule, ["deposit", "max"], `${place}.`, report);
+    if (rule.max !== undefined) checkInteger(rule.max, 1, 2 ** limits.TABLE_DEPTH_MAX, `${place}.max`, report);
+  } else if (isRecord(rule) && typeof rule.follows === "string") checkKeys(rule, ["follows"], `${place}.`, report);
+  else if (isRecord(rule) && typeof rule.stake === "number" && rule.stake > 0) checkKeys(rule, ["stake"], `${place}.`, report);
+  else report(place, 'expected { deposit: true }, { follows: "table" }, { stake: dollars } or "operator"');
 }
 
 function checkKeys(value: Unchecked, keys: readonly string[], prefix: string, report: Report): void {
