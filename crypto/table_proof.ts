@@ -25,10 +25,10 @@ export type TableVerdict<V = Values> =
 /** The hash that identifies a declaration in upgrade plans and in the state. */
 export const declarationHashOf = (api: Pick<ModuleApi, "bytes">): string => toHex(sha256(api.bytes));
 
-/** A module's entry in an upgrade plan. Asserts that the parameters pass `api.parameters.check`. */
-export function plannedModuleOf(api: ModuleApi, values: Values = {}): PlannedModule {
+/** A module's entry in an upgrade plan. Asserts that the parameters pass `api.parameters.check`. Left out, they are all zero. */
+export function plannedModuleOf(api: ModuleApi, values?: Values): PlannedModule {
   const parameters = new Uint8Array(api.parameters.bytes);
-  api.parameters.encode(values, parameters, 0);
+  if (values !== undefined) api.parameters.encode(values, parameters, 0);
   return { id: api.id, version: api.version, declaration: declarationHashOf(api), parameters };
 }
 

@@ -12,6 +12,7 @@ import { AccountStore, type AccountTerms } from "./bank/account_store.ts";
 import { addAmount, isAmountZero, subtractAmount } from "./bank/amounts.ts";
 import { AssetStore } from "./bank/asset_store.ts";
 import { PendingStore } from "./bank/pending_store.ts";
+import { PENDINGS_TABLE, RowDeposits } from "./bank/row_deposits.ts";
 import type { LedgerLimits } from "./limits.ts";
 import type { ModuleStore } from "./modules/hooks.ts";
 import type { ModuleState } from "./modules/interface.ts";
@@ -74,6 +75,7 @@ export class LedgerState implements KernelState {
   readonly options: Omit<StateOptions, "chainId">;
   /** What upgrade plans have created (MK15). */
   readonly tree: ModuleTree;
+  readonly deposits: RowDeposits;
   /** The released root has a table in this field on every chain. This empty one stands there if no module of the list claims the field. */
   readonly #unclaimed: ModuleStore["tables"];
   #modules: readonly OpenModule[] = [];
@@ -98,6 +100,8 @@ export class LedgerState implements KernelState {
     this.assets = new AssetStore({ batch, undo });
     const hasArchive = (api: ModuleApi): boolean => options.modules.some((module) => module.api === api && module.isPrivileged === true);
     this.tree = new ModuleTree({ batch, undo, seed, hashPair: this.hashPair, hasher: options.hasher, hasArchive });
+    const { accounts, nonces, tree } = this;
+    this.deposits = new RowDeposits({ accounts, nonces, tree, accountsMax: limits.accountsMax, parameters: options.genesis.parameters });
     this.#unclaimed = [new RecordTable({ depth: FIELD_DEPTHS.builders[0], batch, keepsBefore: false })];
     this.#fields = this.#hashFields();
   }
@@ -211,6 +215,11 @@ export class LedgerState implements KernelState {
   /** Opens an account with room; the caller has checked that the asset exists and the account does not. */
   openAccount(key: Uint32Array, { isIssuer, sender = 0, depositor = 0 }: Partial<AccountTerms> & { readonly isIssuer: boolean }): number {
     return this.accounts.open(key, { flags: isIssuer ? ACCOUNT_FLAG_ISSUER : 0, sender, depositor });
+  }
+
+  /** RW2: what the next pending transfer locks. */
+  get pendingDeposit(): bigint {
+    return this.deposits.priceOf(PENDINGS_TABLE, { used: this.pendings.count, max: this.limits.pendingsMax });
   }
 
   get isAccountTableFull(): boolean {

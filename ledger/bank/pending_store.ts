@@ -63,11 +63,17 @@ export class PendingStore implements Undoable {
     return readInteger(this.table.words(slot), recordOffset(slot) + PENDING.expiresAtMs);
   }
 
+  /** Those that are not resolved. */
+  get count(): number {
+    return this.table.count - 1 - this.#meta.get(META.queueCount);
+  }
+
   get isFull(): boolean {
     return this.table.count > this.#limits.pendingsMax && this.#meta.get(META.queueCount) === 0;
   }
 
-  add(pending: NewPending): void {
+  /** Returns its slot. */
+  add(pending: NewPending): number {
     const slot = this.#takeSlot();
     const words = this.table.prepare(slot);
     const at = recordOffset(slot);
@@ -79,9 +85,10 @@ export class PendingStore implements Undoable {
     writeInteger(words, at + PENDING.expiresAtMs, pending.expiresAtMs);
     this.#link(slot);
     this.#undo.saveAction(this, ACTION_INDEXED, slot);
-    if (pending.expiresAtMs === 0) return;
+    if (pending.expiresAtMs === 0) return slot;
     this.#expiries.insert(slot, pending.expiresAtMs);
     this.#undo.saveAction(this, ACTION_QUEUED, slot);
+    return slot;
   }
 
   /** Ends a pending transfer; `posted` holds what was moved. */

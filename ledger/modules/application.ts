@@ -3,6 +3,7 @@
 
 import { AssertionError } from "../../types/assert.ts";
 import type { AccountId } from "../../types/ids.ts";
+import type { RowRule } from "../../types/modules/costs.ts";
 import {
   type ApiOf,
   DeclarationError,
@@ -93,6 +94,8 @@ export interface ApplicationDeclaration<Name, T, O, E, Errors, Q, P> {
   readonly previous?: P;
   /** They are `ordered` unless they say otherwise, so that a client can also prove that a key is absent. */
   readonly tables?: T;
+  /** Who pays for the rows of each table. In one that is left out, the sender of a new row locks a deposit until the row is deleted. */
+  readonly rows?: NoInfer<{ readonly [K in keyof T]?: RowRule }>;
   readonly operations: O;
   readonly events?: E;
   /** For each error, what the sender can do about it. */
@@ -108,7 +111,7 @@ export type DefinedApplication<A extends ModuleApi = ModuleApi> = A & {
 
 const HOOKS = ["activate", "beginBlock", "endBlock"] as const;
 const SECTIONS = ["tables", "operations", "events", "errors", "queries"] as const;
-const KEYS = ["id", "name", "version", "previous", ...SECTIONS, "execute", "respond", ...HOOKS];
+const KEYS = ["id", "name", "version", "previous", ...SECTIONS, "rows", "execute", "respond", ...HOOKS];
 
 /** Defines an application from its tables, operations and handlers. Checks the declaration and its handlers. Throws a `DeclarationError`
  *  that names every mistake. */

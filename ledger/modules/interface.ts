@@ -2,6 +2,7 @@
  *  `createLedger` takes a list of these. The rules stand in SPEC.md. */
 
 import type { ModuleApi, Values } from "../../types/modules/declaration.ts";
+import type { Fullness } from "../../types/modules/rows.ts";
 import type { InferShape } from "../../types/schema/index.ts";
 import type { KeyHolder } from "../../types/sealing/key_holder.ts";
 import type { Urgency } from "../../types/transactions/urgency.ts";
@@ -124,6 +125,8 @@ export type Handlers<A extends ModuleApi = ModuleApi> = Hooks & {
   readonly free?: { readonly [K in keyof A["operations"]]?: (input: ValuesOf<A["operations"][K]>) => number | undefined };
   /** MK42: ignored unless the module uses the sealing key. Read-only, and no block depends on it. */
   readonly duties?: (holder: KeyHolder) => readonly Duty[];
+  /** RW2: for a table with deposits, a second bound that a new row with this key counts against, such as one bridge's. Read-only. */
+  readonly fullness?: { readonly [K in keyof A["tables"]]?: (key: ValuesOf<A["tables"][K]["key"]>) => Fullness };
   /** MK44: the operations whose handlers may call `isProven`. */
   readonly withProof?: readonly (keyof A["operations"] & string)[];
 } & Section<

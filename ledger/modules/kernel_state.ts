@@ -3,6 +3,7 @@
 import type { Changes } from "../../types/revisions.ts";
 import type { AccountStore, AccountTerms } from "../bank/account_store.ts";
 import type { AssetStore } from "../bank/asset_store.ts";
+import type { RowDeposits } from "../bank/row_deposits.ts";
 import type { FieldRoots, HashPair } from "../proofs/state_root.ts";
 import type { HashBatch } from "../tables/hash_batch.ts";
 import type { MetaRecord } from "../tables/meta_record.ts";
@@ -15,6 +16,7 @@ export interface KernelState {
   readonly assets: AssetStore;
   readonly nonces: NonceStore;
   readonly meta: MetaRecord;
+  readonly deposits: RowDeposits;
   /** RV2: a plan raises it without opening the module again, so read it at each use. */
   readonly revision: number;
   readonly changes: Changes;

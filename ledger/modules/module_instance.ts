@@ -18,6 +18,7 @@ import { BANK_CODES, type BankOptions, createBank } from "./module_bank.ts";
 import { ModuleTable } from "./module_table.ts";
 import type { StoredModule } from "./module_tree.ts";
 import type { ProofOwner } from "./proofs.ts";
+import { TableDeposits } from "./table_deposits.ts";
 import type { Tenancy } from "./tenancy.ts";
 
 /** What all modules of one ledger share. */
@@ -31,6 +32,8 @@ export interface Environment extends BankOptions {
   /** FE14. */
   readonly countStep: (id: number) => void;
   readonly isInCall: () => boolean;
+  /** MK41: whether the running operation is free. */
+  readonly isFree: () => boolean;
   readonly isVerified: ModuleContext["isVerified"];
   readonly isProven: ModuleContext["isProven"];
   readonly keySharing: ModuleContext["keySharing"];
@@ -83,8 +86,10 @@ export function instantiate(
   services: Readonly<Record<string, unknown>>,
 ): ModuleInstance {
   assert(create !== undefined, "a module without a legacy placement was made by `implement`");
-  const context = contextOf(stored, environment);
+  const deposits = stored.stores.map((store) => TableDeposits.of(api, store, environment));
+  const context = contextOf(stored, environment, deposits);
   const handlers: Handlers = create({ ...services, ...context });
+  for (const table of deposits) table?.takeHook(handlers.fullness);
   const work: WorkBounds = { ...WORK_DEFAULTS, ...handlers.work };
   for (const [name, bound] of Object.entries(work)) {
     if (!Number.isSafeInteger(bound) || bound < 0) throw new TypeError(`${api.name}: the bound work.${name} must be a whole number`);
@@ -139,7 +144,7 @@ export function instantiate(
   };
 }
 
-function contextOf(stored: StoredModule, environment: Environment): ModuleContext {
+function contextOf(stored: StoredModule, environment: Environment, deposits: readonly (TableDeposits | undefined)[]): ModuleContext {
   const { api, stores } = stored;
   const { state, frame, block, sender } = environment;
   const parameters = parametersOf(stored);
@@ -151,7 +156,7 @@ function contextOf(stored: StoredModule, environment: Environment): ModuleContex
   };
   return {
     api,
-    tables: Object.fromEntries(stores.map((store) => [store.api.name, new ModuleTable(store, frame)])),
+    tables: Object.fromEntries(stores.map((store, number) => [store.api.name, new ModuleTable(store, frame, deposits[number])])),
     validators: environment.validators,
     bank: createBank(api.id, environment),
     ...emittersOf(api, environment),

@@ -3,11 +3,13 @@
 import { toHex, tryFromHex } from "../../types/bytes.ts";
 import type { Values } from "../../types/modules/declaration.ts";
 import { MODULE_CODES } from "../../types/modules/result_codes.ts";
+import type { Fullness } from "../../types/modules/rows.ts";
 import type { ObjectTable, Page, PageRequest, TableReader, WordTable } from "./context.ts";
 import type { EntryStore } from "./entry_store.ts";
 import type { Frame } from "./frame.ts";
 import { LayoutWords } from "./layout_words.ts";
 import { PAGE_ENTRIES_MAX, PAGE_SKIPS_MAX } from "./limits.ts";
+import type { TableDeposits } from "./table_deposits.ts";
 
 type Meter = Pick<Frame, "spend" | "spendToWrite" | "abort" | "halt">;
 
@@ -17,11 +19,13 @@ export class ModuleTable implements ObjectTable, WordTable {
   readonly #records: number;
   readonly #key: LayoutWords;
   readonly #value: LayoutWords;
+  readonly #deposits: TableDeposits | undefined;
 
-  constructor(store: EntryStore, meter: Meter) {
+  constructor(store: EntryStore, meter: Meter, deposits?: TableDeposits) {
     const { name, key, value } = store.api;
     this.#store = store;
     this.#meter = meter;
+    this.#deposits = deposits;
     this.#records = store.layout.recordsPerEntry;
     this.#key = new LayoutWords(key, `the key of ${name}`);
     this.#value = new LayoutWords(value, `the value of ${name}`);
@@ -88,6 +92,7 @@ export class ModuleTable implements ObjectTable, WordTable {
     if (slot !== 0) return slot;
     this.#meter.spend(this.#records);
     if (store.count >= store.layout.entriesMax) this.#meter.abort(MODULE_CODES.tableFull);
+    if (this.#deposits?.hasPayer === true) return this.#addWithDeposit(this.#deposits);
     try {
       return store.add(this.#key.words);
     } catch (error) {
@@ -100,6 +105,7 @@ export class ModuleTable implements ObjectTable, WordTable {
     this.#used(slot);
     try {
       this.#store.remove(slot);
+      this.#deposits?.release(slot);
     } catch (error) {
       this.#meter.halt(error);
     }
@@ -138,6 +144,29 @@ export class ModuleTable implements ObjectTable, WordTable {
     if (!this.#store.api.ordered) throw new TypeError(`${this.#store.api.name} has no order of keys: declare it with ordered: true`);
     this.#meter.spend(1);
     return this.#store.next(slot === 0 ? 0 : this.#used(slot));
+  }
+
+  /** RW4. An abort rolls the entry back. */
+  #addWithDeposit(deposits: TableDeposits): number {
+    const inner = this.#innerFullness(deposits);
+    let [slot, code] = [0, 0];
+    try {
+      slot = this.#store.add(this.#key.words);
+      code = deposits.lock(slot, inner);
+    } catch (error) {
+      this.#meter.halt(error);
+    }
+    return code === 0 ? slot : this.#meter.abort(code);
+  }
+
+  /** The hook may read this table, whose buffers hold the new entry. */
+  #innerFullness(deposits: TableDeposits): Fullness | undefined {
+    if (deposits.fullness === undefined) return undefined;
+    const [key, value] = [this.#key.words.slice(), this.#value.words.slice()];
+    const inner = deposits.innerFullnessOf(deposits.fullness, this.#key.decode());
+    this.#key.words.set(key);
+    this.#value.words.set(value);
+    return inner;
   }
 
   #valueAt(slot: number): Values {

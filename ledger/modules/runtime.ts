@@ -9,7 +9,7 @@ import { MODULE_ID_MAX } from "../../types/modules/limits.ts";
 import { LONG_KINDS } from "../../types/modules/long_operation.ts";
 import { MODULE_CODES } from "../../types/modules/result_codes.ts";
 import { moduleAccountOf } from "../../types/modules/table_layout.ts";
-import type { KeySharing } from "../../types/sealing/key_holder.ts";
+import { FREE_NONCE_MIN, type KeySharing } from "../../types/sealing/key_holder.ts";
 import { describeCode } from "../../types/transactions/result_codes.ts";
 import { URGENT_KEY_LENGTH_MAX, type Urgency, type UrgentClaim } from "../../types/transactions/urgency.ts";
 import type { ValidatorSet } from "../../types/votes/validator_set.ts";
@@ -109,6 +109,7 @@ export class ModuleRuntime implements DeclaredModules {
       countStep: (id) => this.meter?.countStep(id),
       isVerified: () => this.#certified?.verify(this.#certified.payload, 0, bls) === true,
       isInCall: () => this.isInCall,
+      isFree: () => !this.isInCall && reader.nonce >= FREE_NONCE_MIN,
       keySharing: () => this.keySharing,
       isProven: (job, charge) => this.#isProven(job, charge),
       isSuspended: (asset) => this.#issuer?.isSuspended(asset) === true,

@@ -6,7 +6,9 @@ import type { TransactionReader } from "../transactions/transaction_reader.ts";
 export interface Tenancy {
   /** CS1: what `openAccount` costs beside its deposit. */
   readonly openingRent: bigint;
-  /** Takes that from the payer for the new account. Returns a result code. */
+  /** RW4: the longest life of a pending transfer, which keeps its two accounts from eviction. */
+  readonly pendingLifeMsMax: number;
+  /** Takes `openingRent` from the payer for the new account. Returns a result code. */
   payOpening(slot: number, payer: number): number;
   /** Before and after the operations of a transaction. */
   begin(): void;

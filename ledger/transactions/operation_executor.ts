@@ -4,11 +4,13 @@
 import { assert } from "../../types/assert.ts";
 import { TRANSACTION_OPERATIONS_MAX } from "../../types/limits.ts";
 import { LONG_KINDS } from "../../types/modules/long_operation.ts";
+import { MODULE_CODES } from "../../types/modules/result_codes.ts";
 import type { ProtocolRules } from "../../types/protocol_rules.ts";
 import type { Outcome } from "../../types/transactions/receipt_column.ts";
 import { OPERATION_CODES as CODES, TRANSACTION_CODES } from "../../types/transactions/result_codes.ts";
 import { OPERATION_FLAG_LINKED, OPERATION_KINDS } from "../../types/transactions/transaction.ts";
 import { compareAmounts, copyWords, isAmountZero, readInteger } from "../bank/amounts.ts";
+import { PENDINGS_TABLE } from "../bank/row_deposits.ts";
 import type { StorageExecutor } from "../bank/storage_executor.ts";
 import type { FeeMeter } from "../fees/fee_meter.ts";
 import type { LedgerState } from "../ledger_state.ts";
@@ -228,12 +230,26 @@ export class OperationExecutor {
     const payee = this.#findPayee(at);
     const code = this.#validateParties(at, payee);
     if (code !== CODES.ok) return code;
-    const timeToLiveMs = readInteger(this.#words, at + OPERATION.reference);
+    const lifeMsMax = this.#state.changes.rowDeposits ? this.#runtime.tenancy?.pendingLifeMsMax : undefined;
+    const timeToLiveMs = readInteger(this.#words, at + OPERATION.reference) || (lifeMsMax ?? 0);
+    if (lifeMsMax !== undefined && timeToLiveMs > lifeMsMax) return CODES.timeToLiveTooLong;
     if (timeToLiveMs > Number.MAX_SAFE_INTEGER - this.#nowMs) return CODES.timeToLiveTooLong;
     const fundsCode = this.#validateFunds(at, payee);
     if (fundsCode !== CODES.ok) return fundsCode;
-    const { accounts, pendings } = this.#state;
+    const { pendings, deposits, undo, pendingDeposit: price } = this.#state;
     if (pendings.isFull) return CODES.pendingTableFull;
+    if (price > 0n) undo.open();
+    const slot = this.#addPending(at, { operation, payee, timeToLiveMs });
+    if (price === 0n) return CODES.ok;
+    // RW4: the deposit comes out of what the transfer leaves.
+    const unpaid = deposits.lock(PENDINGS_TABLE, slot - 1, { words: this.#words, at: PAYLOAD.sender, price });
+    if (unpaid === CODES.ok) undo.close();
+    else undo.rollBack();
+    return unpaid === MODULE_CODES.tableFull ? CODES.pendingTableFull : unpaid;
+  }
+
+  #addPending(at: number, { operation, payee, timeToLiveMs }: Readonly<Record<"operation" | "payee" | "timeToLiveMs", number>>): number {
+    const { accounts, pendings } = this.#state;
     const isExact = accounts.reserve(this.#payer, payee, this.#words, at + OPERATION.amount);
     assert(isExact, "L7: a pending transfer in range does not carry");
     const key = this.#pendingKey;
@@ -242,8 +258,7 @@ export class OperationExecutor {
     key[PENDING.index] = operation;
     const expiresAtMs = timeToLiveMs === 0 ? 0 : this.#nowMs + timeToLiveMs;
     const amountAt = at + OPERATION.amount;
-    pendings.add({ key, payerSlot: this.#payer, payeeSlot: payee, amount: this.#words, amountAt, expiresAtMs });
-    return CODES.ok;
+    return pendings.add({ key, payerSlot: this.#payer, payeeSlot: payee, amount: this.#words, amountAt, expiresAtMs });
   }
 
   #post(at: number): number {
@@ -267,6 +282,7 @@ export class OperationExecutor {
     const isMoved = accounts.move(payer, payee, words, at + OPERATION.amount);
     assert(isMoved, "L7: what was reserved is in range");
     pendings.resolve(slot, PENDING_STATES.posted, { amount: words, at: at + OPERATION.amount });
+    this.#state.deposits.release(PENDINGS_TABLE, slot - 1);
     return CODES.ok;
   }
 
@@ -349,6 +365,7 @@ export function releasePending(state: LedgerState, slot: number, endState: numbe
   const isReleased = accounts.release(payer, payee, amount, recordOffset(slot) + PENDING.amount);
   assert(isReleased, "L8: what is pending was reserved on both sides");
   pendings.resolve(slot, endState, undefined);
+  state.deposits.release(PENDINGS_TABLE, slot - 1);
 }
 
 export function allOk(count: number): Outcome {

@@ -5,6 +5,7 @@ import { type GasCounter, NO_FEES, type ParsedTransaction, TRANSACTION_KINDS, ty
 import { gasOfSlots, type Weights } from "../../types/fees/gas.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import { LONG_KINDS, SLOT } from "../../types/modules/long_operation.ts";
+import { mayLockDeposits } from "../../types/modules/rows.ts";
 import { moduleAccountOf } from "../../types/modules/table_layout.ts";
 import { OPERATION_BYTES, OPERATION_KINDS } from "../../types/transactions/transaction.ts";
 import { isAmountZero } from "../bank/amounts.ts";
@@ -106,6 +107,8 @@ export function openHidesSpending(bytes: Uint8Array, start: number, end: number,
   const own = bytes.subarray(start, end);
   return tree.modules.some(({ api }) => {
     const isCalled = callsModule(own, api.id);
+    // RW5: only the handler knows how many rows it adds.
+    if (isCalled && state.deposits.isOn && mayLockDeposits(api)) return true;
     const slot = isCalled ? accounts.find(accountKey(moduleAccountOf(api.id), parameters.feeAsset)) : 0;
     return slot !== 0 && !isAmountZero(accounts.table.words(slot), recordOffset(slot) + ACCOUNT.debitsPosted);
   });
@@ -132,13 +135,15 @@ export function amountAt(view: DataView, at: number): bigint {
 /** An upper bound on the balance of an account that is being closed. */
 const ALL = 1n << 127n;
 
-function spentAt(view: DataView, at: number, { parameters, dispatch, runtime }: CostTerms): bigint {
+function spentAt(view: DataView, at: number, { state, parameters, dispatch, runtime }: CostTerms): bigint {
   const { feeAsset, accountDeposit, assetDeposit } = parameters;
   const isFeeAsset = view.getUint32(at + ASSET_IN_OPERATION, true) === feeAsset;
   switch (view.getUint8(at)) {
     case OPERATION_KINDS.transfer:
-    case OPERATION_KINDS.pend:
       return isFeeAsset ? amountAt(view, at) : 0n;
+    // RW5: the price may double before the operation runs.
+    case OPERATION_KINDS.pend:
+      return (isFeeAsset ? amountAt(view, at) : 0n) + 2n * state.pendingDeposit;
     // L23: the deposit is doubled for an account that can send, whose nonce window outlives it.
     case OPERATION_KINDS.openAccount:
       return (isFeeAsset ? 2n * accountDeposit : accountDeposit) + (runtime.tenancy?.openingRent ?? 0n);

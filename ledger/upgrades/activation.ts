@@ -16,6 +16,7 @@ import { tableReaderOf } from "../modules/module_table.ts";
 import type { ModuleTree, StoredModule } from "../modules/module_tree.ts";
 import { remoteAccessOf } from "../modules/remote_access.ts";
 import type { ModuleRuntime } from "../modules/runtime.ts";
+import { releaseReplaced } from "../modules/table_deposits.ts";
 import { watchAccessOf } from "../modules/watch_access.ts";
 import { findKnown } from "./known_modules.ts";
 import { canFollow } from "./plan_acceptance.ts";
@@ -134,6 +135,7 @@ function instancesOf(modules: readonly StoredModule[], parts: ActivationParts): 
     const instance = frame.call({ module: stored.api.name, name: "create", access: "read", workMax: 0, run }, undefined, undefined);
     if (frame.code !== 0 || instance === undefined) return undefined;
     const previous = state.tree.moduleOf(stored.api.id);
+    if (previous !== undefined && previous !== stored) releaseReplaced(state.deposits, { previous, next: stored });
     if (previous !== stored && !runtime.runHook(instance.activate, migrationFrom(previous, runtime))) return undefined;
     if (!runtime.runHook(instance.rebuild, undefined)) return undefined;
     instances.push(instance);

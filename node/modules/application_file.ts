@@ -45,7 +45,9 @@ export async function loadApplication(path: string, { copy }: { readonly copy?: 
     // The file may import another copy of the package, whose schemas return objects that this copy does not recognise.
     const rebuilt = declarationFromJson(declarationToJson(given.api));
     if ("error" in rebuilt) throw fail(`it was written for another release of sealstone: ${rebuilt.error}`);
-    const api = { ...rebuilt.api, queries: withOutputs(rebuilt.api, given.api) };
+    // RV5: the JSON has no costs, and neither has a declaration of an older copy.
+    const { costs = rebuilt.api.costs } = given.api as Partial<ModuleApi>;
+    const api = { ...rebuilt.api, costs, queries: withOutputs(rebuilt.api, given.api) };
     return { api, application, state: () => Promise.resolve({ state: { ...given, api } }) };
   };
   const { application = exports.default, states } = exports;

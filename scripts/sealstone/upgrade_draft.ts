@@ -3,7 +3,7 @@
 import type { NodeChoice } from "../../node/cli/node_option.ts";
 import { usageFailure } from "../../node/command/failure.ts";
 import { declaredVersionsOf, type ModuleApi } from "../../types/modules/declaration.ts";
-import { REVISION_MODULES } from "../../types/modules/revision.ts";
+import { REVISION_MODULES, revision } from "../../types/modules/revision.ts";
 import { PLAN_NAME_LENGTH_MAX } from "../../types/modules/upgrade_plan.ts";
 import { meantHint } from "../../types/near.ts";
 import type { ModulesResponse } from "../../types/rpc/module_routes.ts";
@@ -41,10 +41,15 @@ export async function draftPlan({ names, height, modules, list, choice }: DraftR
       throw usageFailure(`the chain runs version ${latest} of ${api.name} already`);
     const present = active === latest && api.legacy === undefined ? list.modules.find(({ name }) => name === api.name) : undefined;
     const empty = Object.fromEntries(Object.keys(api.parameters.fields).map((field) => [field, null]));
-    const parameters = (await planDraft?.(choice)) ?? present?.parameters ?? empty;
+    const parameters = (await planDraft?.(choice)) ?? present?.parameters ?? (isRevision ? revisionParametersOf(list) : empty);
     // RV4: a revision goes up by one, from 0 too.
     entries.push({ name: api.name, version: active === 0 && !isRevision ? latest : Math.min(active + 1, latest), parameters });
   }
   const name = names.join(", ").slice(0, PLAN_NAME_LENGTH_MAX);
   return { chainId: list.chainId, name, sequence: list.nextSequence, height, modules: entries };
+}
+
+/** Those of the chain's revision, or else zeros, which stand for the defaults (RW3). */
+function revisionParametersOf({ modules }: ModulesResponse): unknown {
+  return modules.find(({ name }) => name === revision.name)?.parameters ?? { recordDeposit: "0", recordsMax: 0 };
 }

@@ -116,6 +116,8 @@ export function plannedModulesOf(
     };
     const given = choice.parameters && (api.parameters.schema.read(choice.parameters) as Values);
     const own = (ed25519 && chosen?.parametersOf?.({ scenario, ed25519 })) ?? chosen?.parameters;
+    // The revision's parameters default to the chain's own figures.
+    if (REVISION_MODULES.includes(api)) return plannedModuleOf(api, given);
     return plannedModuleOf(api, given ?? own ?? createDrawValues(source)(api.parameters));
   });
   return planned.sort((left, right) => left.id - right.id);

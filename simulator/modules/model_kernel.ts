@@ -21,6 +21,7 @@ import type { ModelBlock, ModelContext } from "../workload/module_model.ts";
 import { type DeclaredHooks, type DeclaredModule, declaredOf } from "./declared.ts";
 import { DeterminismCheck } from "./determinism.ts";
 import { type Attempt, type Call, ModelCalls } from "./model_calls.ts";
+import { ModelDeposits } from "./model_deposits.ts";
 import { ModelModule, type ModuleHost } from "./model_module.ts";
 import { acceptPlan, hashUpgrades, type ModelUpgrades } from "./model_plans.ts";
 import { HEAD, readRun, slotBytes, splitRuns } from "./model_runs.ts";
@@ -32,6 +33,8 @@ export interface KernelModelOptions {
   readonly chainId: string;
   readonly modules: readonly DeclaredHooks[];
   readonly attempt: Attempt;
+  /** The id that has this nonce window. */
+  readonly idOf: (sender: number) => string;
   /** Of the current block's epoch. */
   readonly validators: () => readonly Validator[];
   readonly verifyEd25519: VerifyEd25519 | undefined;
@@ -53,6 +56,7 @@ const modulesType = new VectorCompositeType(leaf, 256);
 export class KernelModel {
   readonly determinism: DeterminismCheck = new DeterminismCheck();
   readonly transfers: PredictedTransfers;
+  readonly deposits: ModelDeposits;
   readonly #options: KernelModelOptions;
   readonly #known: readonly DeclaredModule[];
   readonly #calls: ModelCalls;
@@ -74,8 +78,10 @@ export class KernelModel {
       onHostRead: (handler, read) => this.determinism.noteHostRead(handler, read),
     });
     const onTransfer: ModuleHost["onTransfer"] = (transfer) => this.transfers.add(transfer);
-    const { chainId, verifyEd25519 } = options;
-    this.#host = { ledger, calls: this.#calls, block: this.#block, onTransfer, chainId, verifyEd25519 };
+    const { chainId, verifyEd25519, idOf } = options;
+    const active = (): ModelModule | undefined => this.#active.find(({ planned }) => changesOf(revisionOfEntry(planned)).rowDeposits);
+    this.deposits = new ModelDeposits({ ...ledger, active, idOf, onTransfer });
+    this.#host = { ledger, calls: this.#calls, block: this.#block, onTransfer, chainId, verifyEd25519, deposits: this.deposits };
   }
 
   get hasPlan(): boolean {
@@ -236,9 +242,10 @@ export class KernelModel {
       const parameters = planned.parameters.length === layout.bytes ? layout.decode(planned.parameters, 0) : undefined;
       if (parameters === undefined) return false;
       const previous = before.find(({ api }) => api.id === planned.id);
-      // FF15, RV4: a repeated entry changes nothing.
+      // FF15, RV4: a repeated entry keeps its height.
       const same = isFastFinality(planned) || revisionOfEntry(planned) === previous?.api.version ? previous : undefined;
-      next.push(same ?? new ModelModule(this.#host, { state: this.determinism.stateOf(known), planned, parameters, height, previous }));
+      const state = this.determinism.stateOf(known);
+      next.push(new ModelModule(this.#host, { state, planned, parameters, height: same?.height ?? height, previous }));
     }
     for (const { api } of next) if (api.legacy === undefined) this.#options.ledger.run?.tally?.expect(api);
     const kept = before.filter(({ api }) => !modules.some(({ id }) => id === api.id));
@@ -260,6 +267,7 @@ export class KernelModel {
       assert(module.handlers.price === undefined, `the auditor does not model the price hook, which ${module.api.name} has`);
       const previous = before.find(({ api }) => api.id === module.api.id);
       const migration = { fromVersion: previous?.api.version ?? 0, previous: previous?.access() ?? {} };
+      if (previous !== module) previous?.releaseReplacedBy(module);
       const isActive = previous === module || this.#hook(module, "activate", () => module.handlers.activate?.(migration));
       return isActive && this.#hook(module, "rebuild", () => module.handlers.rebuild?.());
     });

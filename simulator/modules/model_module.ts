@@ -6,6 +6,7 @@ import type { BlockInfo, Handlers, ModuleContext, ModuleState, TableReader, Work
 import { WORK_DEFAULTS } from "../../ledger/modules/limits.ts";
 import { concatBytes, fromHex } from "../../types/bytes.ts";
 import type { Layout, ModuleApi, Named, TableApi, Values } from "../../types/modules/declaration.ts";
+import { depositRowsMaxOf } from "../../types/modules/rows.ts";
 import type { PlannedModule } from "../../types/modules/upgrade_plan.ts";
 import type { Changes } from "../../types/revisions.ts";
 import { OPERATION_CODES } from "../../types/transactions/result_codes.ts";
@@ -13,13 +14,15 @@ import { layOut, leaf } from "../workload/ledger_model_root.ts";
 import type { ModelContext, Transfer } from "../workload/module_model.ts";
 import { BANK_CODE_NAMES, createModelBank } from "./model_bank.ts";
 import type { ModelCalls } from "./model_calls.ts";
+import type { ModelDeposits, ModelRow } from "./model_deposits.ts";
 import { ModelTable } from "./model_table.ts";
-import { accessTable, bytesOfWords, encodeChecked, wordsOfBytes } from "./model_table_access.ts";
+import { accessTable, bytesOfWords, encodeChecked, type RowHooks, wordsOfBytes } from "./model_table_access.ts";
 
 /** What all modules of a chain share. */
 export interface ModuleHost {
   readonly ledger: ModelContext;
   readonly calls: ModelCalls;
+  readonly deposits: ModelDeposits;
   readonly block: BlockInfo;
   readonly onTransfer: (transfer: Transfer) => void;
   readonly chainId: string;
@@ -71,6 +74,47 @@ export class ModelModule {
     ]);
   }
 
+  get parameters(): Values {
+    return this.#activation.parameters;
+  }
+
+  get height(): number {
+    return this.#activation.height;
+  }
+
+  /** RW4: returns the deposits of the tables that the next version drops, renumbers or frees of deposits. */
+  releaseReplacedBy(next: ModelModule): void {
+    for (const [number, table] of this.tables.entries()) {
+      if (next.tables[number] === table && depositRowsMaxOf(next.api, table.api) !== undefined) continue;
+      for (const position of table.entries.keys()) this.#host.deposits.release(this.#rowOf(table, position));
+    }
+  }
+
+  #rowOf(table: ModelTable, position: number): ModelRow {
+    return { module: this.api.id, table: this.tables.indexOf(table), position, records: table.recordsPerEntry };
+  }
+
+  /** RW4, RW6. */
+  #depositsOf(table: ModelTable): RowHooks {
+    const { calls, deposits } = this.#host;
+    const max = depositRowsMaxOf(this.api, table.api);
+    return {
+      add: (key) => {
+        const payer = calls.current?.sender;
+        if (max === undefined || payer === undefined || !deposits.isOn) return table.add(key);
+        const inner = this.handlers.fullness?.[table.api.name]?.(table.api.key.decode(key, 0) as Values);
+        const bounds = [{ used: table.count, max }, ...(inner === undefined ? [] : [inner])];
+        const position = table.add(key);
+        const code = deposits.lock(this.#rowOf(table, position), payer, bounds);
+        return code === OPERATION_CODES.ok ? position : calls.abort(code);
+      },
+      remove: (position) => {
+        table.remove(position);
+        deposits.release(this.#rowOf(table, position));
+      },
+    };
+  }
+
   /** Builds the handlers. `services`: of the modules that this one needs, by name. */
   create(services: Named<unknown>, changes: Changes): void {
     const { calls, block, ledger, onTransfer, chainId, verifyEd25519 } = this.#host;
@@ -109,7 +153,7 @@ export class ModelModule {
   }
 
   access(): Named<TableReader> {
-    return Object.fromEntries(this.tables.map((table) => [table.api.name, accessTable(table, this.#host.calls)]));
+    return Object.fromEntries(this.tables.map((table) => [table.api.name, accessTable(table, this.#host.calls, this.#depositsOf(table))]));
   }
 
   workOf(call: keyof WorkBounds): number {

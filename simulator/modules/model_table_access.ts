@@ -26,12 +26,15 @@ export function wordsOfBytes(bytes: Uint8Array): Uint32Array {
   return words;
 }
 
-export function accessTable(table: ModelTable, calls: ModelCalls): ObjectTable & WordTable {
+/** Adds and removes entries together with their deposits. */
+export type RowHooks = Pick<ModelTable, "add" | "remove">;
+
+export function accessTable(table: ModelTable, calls: ModelCalls, rows: RowHooks): ObjectTable & WordTable {
   const { api, recordsPerEntry } = table;
   const keyOf = (key: Values): Uint8Array => encodeChecked(api.key, key, `the key of table ${api.name}`);
   const find = (key: Values): number | undefined => findEntry(table, calls, keyOf(key));
   return {
-    ...wordForm(table, calls),
+    ...wordForm(table, calls, rows),
     get count() {
       return table.count;
     },
@@ -42,7 +45,7 @@ export function accessTable(table: ModelTable, calls: ModelCalls): ObjectTable &
     },
     put(key, value) {
       const [keyBytes, valueBytes] = [keyOf(key), encodeChecked(api.value, value, `the value for table ${api.name}`)];
-      const position = insertEntry(table, calls, keyBytes);
+      const position = insertEntry(table, calls, rows, keyBytes);
       calls.spend(recordsPerEntry);
       table.write(position, valueBytes);
     },
@@ -51,7 +54,7 @@ export function accessTable(table: ModelTable, calls: ModelCalls): ObjectTable &
       const position = find(key);
       if (position === undefined) return false;
       calls.spend(recordsPerEntry);
-      table.remove(position);
+      rows.remove(position);
       return true;
     },
     list(request) {
@@ -67,7 +70,7 @@ export function accessTable(table: ModelTable, calls: ModelCalls): ObjectTable &
   };
 }
 
-function wordForm(table: ModelTable, calls: ModelCalls): WordTable {
+function wordForm(table: ModelTable, calls: ModelCalls, rows: RowHooks): WordTable {
   const { api, recordsPerEntry } = table;
   const keyAt = (words: Uint32Array, at: number): Uint8Array => bytesOfWords(words, at, api.key.words);
   const positionOf = (slot: number): number => (slot - 1) / recordsPerEntry;
@@ -88,11 +91,11 @@ function wordForm(table: ModelTable, calls: ModelCalls): WordTable {
   }
   return {
     find: (key, at) => table.slotOf(findEntry(table, calls, keyAt(key, at))),
-    insert: (key, at) => table.slotOf(insertEntry(table, calls, keyAt(key, at))),
+    insert: (key, at) => table.slotOf(insertEntry(table, calls, rows, keyAt(key, at))),
     remove(slot) {
       calls.requireWritable();
       entryAt(slot, recordsPerEntry);
-      table.remove(positionOf(slot));
+      rows.remove(positionOf(slot));
     },
     word: (slot, word) => wordsOfBytes(entryAt(slot, 1).value)[word] as number,
     setWord: (slot, word, value) => write(slot, new Uint8Array(wordsOfBytes(entryAt(slot, 1).value).with(word, value).buffer)),
@@ -112,12 +115,12 @@ function findEntry(table: ModelTable, calls: ModelCalls, key: Uint8Array): numbe
   return table.find(key);
 }
 
-function insertEntry(table: ModelTable, calls: ModelCalls, key: Uint8Array): number {
+function insertEntry(table: ModelTable, calls: ModelCalls, rows: RowHooks, key: Uint8Array): number {
   calls.requireWritable();
   const position = findEntry(table, calls, key);
   if (position !== undefined) return position;
   calls.spend(table.recordsPerEntry);
-  return table.isFull ? calls.abort(MODULE_CODES.tableFull) : table.add(key);
+  return table.isFull ? calls.abort(MODULE_CODES.tableFull) : rows.add(key);
 }
 
 function readEntry(

@@ -1,4 +1,4 @@
-/** The money that declared modules move. A receipt says only that an operation succeeded, so the receipt ledger takes the amounts from the kernel's
+/** The money that declared modules and the deposits of rows move. A receipt says only that an operation succeeded, so the receipt ledger takes the amounts from the kernel's
  *  model, and checks by itself that nobody is overdrawn and that the supply is conserved. */
 
 import type { Operation } from "../../types/transactions/transaction.ts";
@@ -27,6 +27,11 @@ export class PredictedTransfers {
   closeOperation(head: Operation): void {
     this.#ofOperations.set(head, this.#current);
     this.#current = [];
+  }
+
+  /** RW4: what an operation of one slot has paid or got back as a row's deposit. */
+  depositsOf(operation: Operation): readonly Transfer[] {
+    return isLongSlot(operation) ? [] : (this.#ofOperations.get(operation) ?? []);
   }
 
   closeHooks(hook: "beginBlock" | "endBlock", height: number): void {

@@ -9,6 +9,7 @@ import type { VerifyEd25519 } from "../../types/suites.ts";
 import { OPERATION_CODES as OP, TRANSACTION_CODES as TX } from "../../types/transactions/result_codes.ts";
 import { FEE_ACCOUNT, type Operation, type TransactionPayload } from "../../types/transactions/transaction.ts";
 import { isModuleAccount } from "../modules/model_bank.ts";
+import type { ModelDeposits } from "../modules/model_deposits.ts";
 import { KernelModel } from "../modules/model_kernel.ts";
 import { isLongSlot } from "../modules/model_runs.ts";
 import { type BlockHashes, ModelHistory } from "./ledger_model_history.ts";
@@ -105,19 +106,23 @@ export class LedgerModel {
     for (const { asset, decimals, issuer } of genesis.assets) this.#storage.register({ asset, decimals, issuer, leaf: undefined });
     const { feeAsset } = parameters;
     for (const id of standingAccounts(genesis)) if (this.account(id, feeAsset) === undefined) this.#storage.open({ id, asset: feeAsset });
+    const deposits = (): ModelDeposits => this.kernel.deposits;
+    const attempt = (act: () => boolean): void => this.#attempt(act);
     this.#pendings = new ModelPendings({
       state: this.state,
       limits,
       timeMs: () => this.timeMs,
       account: (id, asset) => this.account(id, asset),
       move: (parties, amount, column) => this.#move(parties, amount, column),
+      deposits,
       onUndo,
     });
-    const ledger = { genesis, limits, run, storage: this.#storage, move, onUndo };
+    const ledger = { genesis, limits, run, storage: this.#storage, move, onUndo, deposits, attempt };
     this.modules = modules.flatMap((each) => each.createModel?.(ledger) ?? []);
     const validators = () => firstDefined(this.modules, (each) => each.validators?.()) ?? genesis.validators;
     const upgrade = (planned: PlannedModule, block: ModelBlock): boolean => this.modules.some((each) => each.upgrade?.(planned, block));
-    this.kernel = new KernelModel({ ledger, chainId, modules, validators, verifyEd25519, upgrade, attempt: (act) => this.#attempt(act) });
+    const idOf = (sender: number): string => this.#senders.list[sender - 1]?.id ?? "";
+    this.kernel = new KernelModel({ ledger, chainId, modules, validators, verifyEd25519, upgrade, attempt, idOf });
     const issuers = new Map(genesis.assets.map(({ asset, issuer }) => [asset, issuer]));
     for (const { account, asset, amount } of genesis.balances) {
       const payee = this.account(account, asset) ?? this.#storage.open({ id: account, asset });
@@ -326,7 +331,11 @@ export class LedgerModel {
       return this.kernel.execute(run, { sender, transaction: this.#hashOf?.get(operations), isAlone: run.length === operations.length });
     const lowest = (failing: readonly number[]): number => (failing.length === 0 ? OP.ok : Math.min(...failing));
     const veto = this.kernel.admitSlot(slot, sender);
-    if (veto === OP.ok) return lowest(this.#execute(slot, context));
+    if (veto === OP.ok) {
+      const result = lowest(this.#execute(slot, context));
+      this.kernel.transfers.closeOperation(slot);
+      return result;
+    }
     // MK14: an unknown kind and a reserved flag come before a veto.
     let code: number = OP.ok;
     this.#attempt(() => {
@@ -369,12 +378,18 @@ export class LedgerModel {
     const { pendings, resolved } = this.state;
     if (kind === 4 && pendings.length >= this.#limits.pendingsMax && resolved.length === 0) failing.push(OP.pendingTableFull);
     if (failing.length > 0 || payer === undefined || payee === undefined) return failing;
-    this.#move({ payer, payee }, amount, kind === 3 ? "posted" : "pending");
-    if (kind === 3) return failing;
+    if (kind === 3) {
+      this.#move({ payer, payee }, amount, "posted");
+      return failing;
+    }
     const expiresAt = reference === 0 ? 0 : this.timeMs + reference;
     const parties = { payer: payload.sender, payee: account, payerSlot: payer.slot, payeeSlot: payee.slot, asset };
     const fresh = { ...parties, nonce: payload.nonce, index, amount, posted: 0n, expiresAt, queued: 0 };
-    this.#pendings.add(fresh);
+    this.#attempt(() => {
+      this.#move({ payer, payee }, amount, "pending");
+      failing.push(...this.#pendings.add(fresh));
+      return failing.length === 0;
+    });
     return failing;
   }
 }

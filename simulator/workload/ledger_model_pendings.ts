@@ -1,7 +1,9 @@
 /** Pending transfers in the ledger model: how they are stored, posted, voided and expired. Shares only result codes with `ledger/`. */
 
+import { MODULE_CODES } from "../../types/modules/result_codes.ts";
 import { OPERATION_CODES as OP } from "../../types/transactions/result_codes.ts";
 import type { Operation } from "../../types/transactions/transaction.ts";
+import type { ModelDeposits, ModelRow } from "../modules/model_deposits.ts";
 import type { ModelAccount, ModelLimits, ModelPending, ModelState, Parties } from "./ledger_model_records.ts";
 
 const PENDING = 1;
@@ -16,6 +18,7 @@ export interface PendingsContext {
   timeMs(): number;
   account(id: string, asset: number): ModelAccount | undefined;
   move(parties: Parties, amount: bigint, column: "posted" | "pending"): void;
+  deposits(): ModelDeposits;
   onUndo(undo: () => void): void;
 }
 
@@ -39,9 +42,11 @@ export class ModelPendings {
     for (const at of due.slice(0, this.#ledger.limits.expiriesPerBlockMax)) this.#resolve(at, EXPIRED, 0n);
   }
 
-  add(fresh: Omit<ModelPending, "state" | "leaf">): void {
+  /** Returns the code with which its deposit fails, if it does. The caller then undoes it. */
+  add(fresh: Omit<ModelPending, "state" | "leaf">): number[] {
     const pending: ModelPending = { ...fresh, state: PENDING, leaf: undefined };
     const { pendings, resolved } = this.#ledger.state;
+    const fullness = { used: pendings.length - resolved.length, max: this.#ledger.limits.pendingsMax };
     const isReusing = resolved.length > this.#ledger.limits.resolvedPendingsMin || pendings.length >= this.#ledger.limits.pendingsMax;
     const at = isReusing ? (resolved.shift() as number) - 1 : pendings.length;
     const former = pendings[at];
@@ -60,6 +65,8 @@ export class ModelPendings {
       this.#pendingAt.set(nameOf(former), at);
       resolved.unshift(at + 1);
     });
+    const code = this.#ledger.deposits().lock(rowOf(at), fresh.payer, [fullness]);
+    return code === OP.ok ? [] : [code === MODULE_CODES.tableFull ? OP.pendingTableFull : code];
   }
 
   /** Returns all conditions that fail. If there are none, the operation has been executed. */
@@ -102,8 +109,11 @@ export class ModelPendings {
       if (last !== undefined) Object.assign(last, { queued: 0, leaf: undefined });
       if (pending.expiresAt !== 0) this.#expiring.add(at);
     });
+    this.#ledger.deposits().release(rowOf(at));
   }
 }
+
+const rowOf = (position: number): ModelRow => ({ module: 0, table: 2, position, records: 1 });
 
 function nameOf({ payer, nonce, index }: { readonly payer: string; readonly nonce: number; readonly index: number }): string {
   return `${payer}/${nonce}/${index}`;

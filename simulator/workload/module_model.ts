@@ -13,6 +13,7 @@ import type { Operation, TransactionPayload } from "../../types/transactions/tra
 import type { Validator } from "../../types/votes/validator_set.ts";
 import type { CheckedCluster } from "../checks/checker.ts";
 import type { DeclaredHooks } from "../modules/declared.ts";
+import type { ModelDeposits } from "../modules/model_deposits.ts";
 import type { Tally } from "../modules/tally.ts";
 import type { Scenario } from "../scenario/manifest.ts";
 import type { Actions, ModelAccount, ModelLimits, ModelReceipt, Parties } from "./ledger_model_records.ts";
@@ -77,6 +78,10 @@ export interface ModelContext {
   };
   /** Posts a transfer without checking it. A rollback undoes it. */
   move(parties: Parties, amount: bigint): void;
+  /** RW4. Call it during a block only. */
+  deposits(): ModelDeposits;
+  /** Runs `act`, and undoes what it did unless it returns true. */
+  attempt(act: () => boolean): void;
   /** Registers what to do if the current linked chain or group is rolled back. */
   onUndo(undo: () => void): void;
 }
@@ -148,6 +153,8 @@ export interface ReceiptBank {
   /** Returns an error if the payer is overdrawn afterwards. */
   move(transfer: Transfer): string | undefined;
   hasFeeAccount(id: string): boolean;
+  /** RW4: whether the operation has paid or returned the deposit of a row, which the receipt ledger moves by itself. */
+  hasRowDeposit(operation: Operation): boolean;
   /** All credits in the fee asset since the account was opened. */
   creditsOf(id: string): bigint;
 }

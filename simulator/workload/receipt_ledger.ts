@@ -87,6 +87,7 @@ class Receipts implements ReceiptLedger {
   /** Ids with an account in the fee asset, which decides who can receive a fee or a deposit. */
   readonly #holders = new Set<string>([FEE_ACCOUNT, BUILDER_BOND_ACCOUNT, STORAGE_DEPOSIT_ACCOUNT]);
   readonly #rules: readonly ReceiptRules[];
+  readonly #declared: PredictedTransfers | undefined;
   /** Takes the fees of the current block's open lane. */
   #collector: string = FEE_ACCOUNT;
   height = 0;
@@ -94,9 +95,11 @@ class Receipts implements ReceiptLedger {
   constructor(genesis: Genesis, modules: readonly ModelHooks[], declared: PredictedTransfers | undefined) {
     const { assets, balances, parameters, validators } = genesis;
     this.#parameters = parameters;
+    this.#declared = declared;
     const bank: ReceiptBank = {
       move: (transfer) => this.#move(transfer),
       hasFeeAccount: (id) => this.#holders.has(id),
+      hasRowDeposit: (operation) => declared !== undefined && declared.depositsOf(operation).length > 0,
       creditsOf: (id) => this.#credits.get(id) ?? 0n,
     };
     this.#rules = [...modules.map((each) => each.createReceiptRules?.(genesis, bank)), declared?.receiptRules(bank)].filter(
@@ -208,7 +211,9 @@ class Receipts implements ReceiptLedger {
   #operations({ sender, nonce, operations }: Actions, receipt: TransactionReceipt, timeMs: number): string | undefined {
     for (const [index, operation] of operations.entries()) {
       if (receipt.operationCodes[index] !== 0) continue;
-      const error = this.#operation(operation, { sender, name: `${sender}/${nonce}/${index}`, timeMs });
+      const error =
+        this.#operation(operation, { sender, name: `${sender}/${nonce}/${index}`, timeMs }) ??
+        firstDefined(this.#declared?.depositsOf(operation) ?? [], (deposit) => this.#move(deposit));
       if (error !== undefined) return `operation ${index} succeeded: ${error}`;
     }
     return undefined;

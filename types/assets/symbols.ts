@@ -23,6 +23,7 @@ export const symbols = defineModule({
     /** By `skeletonOf` the symbol. An entry stays when its asset is renamed. */
     taken: { key: { skeleton: symbol }, value: { asset: t.u32 }, depth: 16, ordered: true },
   },
+  rows: { assets: "operator", taken: "operator" },
   operations: { nameAsset: { asset: t.u32, symbol } },
   events: { named: { asset: t.indexed(t.u32), symbol } },
   errors: {

@@ -30,6 +30,7 @@ export const blobs = defineModule({
     /** One entry, with key 0. */
     counters: { key: { id: t.u8 }, value: { announced: t.u64, certified: t.u64 }, depth: 9 },
   },
+  rows: { records: { deposit: true }, counters: "operator" },
   operations: {
     announce: { name, root, size, epoch },
     /** `certificate` is what a node responds to the pieces. */

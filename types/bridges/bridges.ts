@@ -152,6 +152,19 @@ export const bridges = defineModule({
     /** BR35: `slot` is the packet's number modulo TICKETS. `transaction` is zero for a packet that a hook or a call has sent. */
     tickets: { key: { bridge: name, slot: t.u32 }, value: { packet: t.u64, transaction: t.hash }, depth: 19 },
   },
+  rows: {
+    bridges: "operator",
+    replaced: "operator",
+    outbox: { deposit: true },
+    calls: { follows: "outbox" },
+    results: { follows: "outbox" },
+    outcomes: { follows: "outbox" },
+    routes: "operator",
+    vouchers: "operator",
+    origins: "operator",
+    claims: { follows: "outbox" },
+    tickets: { follows: "bridges" },
+  },
   operations: {
     open: { bridge: name, ...checkpoint },
     /** At home `asset` and `homeAsset` are the same. On the peer `asset` is a free number, under which the voucher is registered. */

@@ -44,6 +44,7 @@ export const channels = defineModule({
     records: { key: { channel }, value: record, depth: 22, ordered: true },
     parties: { key: { account: t.account, channel }, value: {}, depth: 22, ordered: true },
   },
+  rows: { records: { stake: 1 }, parties: { follows: "records" } },
   operations: {
     channelOpen: { ...terms, ...amounts },
     channelJoin: { channel, ...amounts },

@@ -43,4 +43,5 @@ export const fees = defineModule({
     /** The time of the last block. FE15: for `graceBlocks` more blocks the earlier floors count, or the fixed fees if `wasFixed`. */
     clock: { key: {}, value: { timeMs: t.u64, graceBlocks: t.u32, wasFixed: t.bool }, depth: 4 },
   },
+  rows: { dimensions: "operator" },
 });

@@ -83,6 +83,16 @@ export const guards = defineModule({
     changes: { key: { owner: t.account }, value: { ...terms, atMs: t.u64 } },
     counters: { key: {}, value: totals, depth: 4 },
   },
+  rows: {
+    tallies: { follows: "markets.subaccounts" },
+    trips: { follows: "tallies" },
+    limits: { deposit: true, max: 2 ** 22 },
+    monitors: { follows: "limits" },
+    pauses: { follows: "markets.subaccounts" },
+    ending: { follows: "markets.subaccounts" },
+    protections: { deposit: true, max: 2 ** 22 },
+    changes: { follows: "protections" },
+  },
   operations: {
     setLimits: { ...id, ...limits },
     pause: { ...id, reason: t.text(REASON_BYTES_MAX) },

@@ -171,6 +171,20 @@ export const hidden = defineModule({
     /** `shares` is empty for a validator whose message was false. */
     shares: { key: { request: t.u64, index: t.u16 }, value: { shares: points }, depth: 20, ordered: true },
   },
+  rows: {
+    counters: "operator",
+    keys: "operator",
+    holders: "operator",
+    pools: "operator",
+    live: "operator",
+    accounts: { deposit: true },
+    bands: { follows: "accounts" },
+    auctions: "operator",
+    orders: { follows: "accounts" },
+    results: { follows: "pools" },
+    requests: { follows: "accounts" },
+    shares: "operator",
+  },
   operations: {
     /** By the venue. A spot market gives an auction pool, and a perpetual a margin pool, which ignores `feePpm` and `collectMs`. */
     openPool: { market: t.u32, lots: t.u32, feePpm: t.u32, collectMs: t.u32 },

@@ -69,6 +69,15 @@ export const lending = defineModule({
     },
     queue: { key: { asset: t.u32, sequence: t.u64 }, value: { owner: t.account }, depth: 17, ordered: true },
   },
+  rows: {
+    listings: "operator",
+    holdings: { follows: "holders" },
+    holders: { stake: 1_000 },
+    reserves: "operator",
+    shares: { stake: 10 },
+    redemptions: { stake: 10 },
+    queue: { follows: "redemptions" },
+  },
   operations: {
     post: { subaccount: t.u16, market: t.u32, lots: t.u32 },
     release: { subaccount: t.u16, market: t.u32, lots: t.u32 },

@@ -179,6 +179,16 @@ export const margin = defineModule({
     /** `sequence` is the last number that a trigger got. */
     clock: { key: {}, value: { second: t.u64, sequence: t.u64, isWaiting: t.bool }, depth: 4 },
   },
+  rows: {
+    accounts: { deposit: true, max: 2 ** 20 },
+    positions: { stake: 10 },
+    triggers: { stake: 10 },
+    listings: "operator",
+    marks: "operator",
+    funds: "operator",
+    pools: "operator",
+    offers: { stake: 1_000 },
+  },
   operations: {
     deposit: { subaccount: t.u16, asset: t.u32, grains: t.u64 },
     withdraw: { subaccount: t.u16, grains: t.u64 },

@@ -2,10 +2,36 @@
 
 import { assert } from "../assert.ts";
 import { LATEST_REVISION } from "../revisions.ts";
-import { defineModule, type ModuleApi } from "./declaration.ts";
+import { t } from "../schema/index.ts";
+import { defineModule, type Fields, type ModuleApi } from "./declaration.ts";
 
-/** The declaration of the latest revision. */
-export const revision = defineModule({ id: 25, name: "revision", version: 1 });
+/** RW4: so many rows share one record of the table `deposits`. */
+export const DEPOSITS_PER_PAGE = 5;
+
+const PAGE: Fields = Object.fromEntries(
+  Array.from({ length: DEPOSITS_PER_PAGE }).flatMap((_, row): [string, Fields[string]][] => [
+    [`payer${row}`, t.u32],
+    [`amount${row}`, t.u128],
+  ]),
+);
+
+/** The declaration of the latest revision. Only the kernel writes its tables. */
+export const revision = defineModule({
+  id: 25,
+  name: "revision",
+  version: 1,
+  parameters: {
+    recordDeposit: t.u128.describe("What 128 bytes of a row lock while its table is under half full. 0: the chain's accountDeposit."),
+    recordsMax: t.u32.describe("The most records that all rows with deposits may have together. 0: 33,554,432."),
+  },
+  tables: {
+    /** By the position of a row: the slot of its payer's nonce window, and the amount. Module 0 is the kernel. */
+    deposits: { key: { module: t.u16, table: t.u16, page: t.u32 }, value: PAGE, depth: 28 },
+    depositors: { key: { account: t.account }, value: { amount: t.u128, rows: t.u32 }, depth: 28 },
+    totals: { key: {}, value: { records: t.u32 }, depth: 4 },
+  },
+  rows: { deposits: { stake: 0.001 }, depositors: { follows: "deposits" } },
+});
 
 /** The declaration of each revision, from 1. A released one stays, since stored chains name it. */
 export const REVISION_MODULES: readonly ModuleApi[] = [revision];

@@ -29,6 +29,7 @@ export const namespaces = defineModule({
       ordered: true,
     },
   },
+  rows: { logs: { stake: 1 } },
   operations: {
     open: { name, writer: t.account },
     /** `parts` is what `encodeParts` returns. */

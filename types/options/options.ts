@@ -126,6 +126,15 @@ export const options = defineModule({
     vaultSlots: { key: { slot: t.u32 }, value: { vault: t.u32 }, depth: 21 },
     shares: { key: { owner: t.account, vault: t.u32 }, value: { shares: t.u64 }, depth: 24, ordered: true },
   },
+  rows: {
+    surfaces: "operator",
+    series: "operator",
+    reports: "operator",
+    allowances: "operator",
+    vaultTerms: { stake: 1 },
+    vaultSlots: { follows: "vaultTerms" },
+    shares: { stake: 10 },
+  },
   operations: {
     /** Lists the future if `hasFuture`, and a call, a put or both at each strike. `batchMs` above 0: they trade in auctions. */
     list: {

@@ -46,6 +46,7 @@ export const oracles = defineModule({
     /** X88: the highest jump limit that each market on a feed can bear. */
     bounds: { key: { feed: t.u32, market: t.u32 }, value: { jumpPpm: t.u32 }, depth: 13, ordered: true },
   },
+  rows: { terms: "operator", numbers: "operator", indices: "operator", reports: "operator", bounds: "operator" },
   operations: {
     report: { timeMs: t.u64, prices: t.bytes(feeds.PRICE_ENTRY_BYTES * feeds.REPORT_PRICES_MAX) },
     setFeed: { ...terms, reporters },

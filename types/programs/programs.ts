@@ -66,6 +66,14 @@ export const programs = defineModule({
     /** The last number that an upload got. */
     sequence: { key: {}, value: { number: t.u32 }, depth: 4 },
   },
+  rows: {
+    uploads: { stake: 1 },
+    chunks: { follows: "uploads" },
+    codes: { stake: 1 },
+    instances: { stake: 1 },
+    cells: { stake: 0.01 },
+    timers: { follows: "instances" },
+  },
   operations: {
     /** An `offset` of 0 begins anew, and refunds what the sender has uploaded before. */
     upload: { offset: t.u32, bytes: t.trailingBytes(limits.PIECE_BYTES_MAX) },

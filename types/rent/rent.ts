@@ -33,6 +33,7 @@ export const rent = defineModule({
     clock: { key: {}, value: { day: t.u32, sinceMs: t.u64, dayMs: t.u32 }, depth: 4 },
     totals: { key: {}, value: { evicted: t.u64, revived: t.u64 }, depth: 4 },
   },
+  rows: { segments: { follows: "ledger.accounts" }, pages: { follows: "ledger.accounts" }, emptied: { follows: "ledger.accounts" } },
   operations: {
     renew: key,
     evict: { accounts: t.bytes(ACCOUNT_KEY.bytes * SEGMENT_LEAVES_MAX) },

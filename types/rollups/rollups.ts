@@ -125,6 +125,17 @@ export const rollups = defineModule({
     /** What the module's account holds beside escrows and `owed`. */
     totals: { key: {}, value: { staked: t.u128, burnt: t.u128 }, depth: 4 },
   },
+  rows: {
+    rollups: { deposit: true },
+    batches: { stake: 0.001 },
+    inbox: { stake: 0.001 },
+    claims: { stake: 100 },
+    disputes: { stake: 6 },
+    escrows: { follows: "inbox" },
+    paid: { stake: 0.001 },
+    owed: { follows: "disputes" },
+    freeing: { follows: "rollups" },
+  },
   operations: {
     /** Posts batch 0, whose one inbox entry calls `init` with this fuel and input. */
     create: { ...terms, fuel, input },

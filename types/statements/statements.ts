@@ -27,6 +27,7 @@ export const statements = defineModule({
     /** BR18: the accounts that are watched only to the end of this block. Empty between blocks. */
     endings: { key, value: {}, depth: 22, ordered: true },
   },
+  rows: { watched: { stake: 1 }, endings: { follows: "watched" } },
   operations: { watch: { asset: t.u32 }, unwatch: { asset: t.u32 } },
   events: {
     /** `previous` and `previousMs` are the digest and the time of the movement before. */

@@ -65,6 +65,7 @@ export const validity = defineModule({
     owners: { key: { rollup, owner: t.account }, value: { id }, ordered: true },
     clock: DISPUTE_CLOCK,
   },
+  rows: { rollups: "operator", accounts: { deposit: true }, owners: { follows: "accounts" } },
   operations: {
     create: terms,
     retire: { rollup },

@@ -43,6 +43,7 @@ export const venue = defineModule({
     /** X64: of a halted market, the first announcement that may end this halt. Without an entry, none may. */
     halts: { key: { market: t.u32 }, value: { since: t.u32 }, depth: 17 },
   },
+  rows: { announcements: "operator", halts: "operator" },
   operations: {
     announce: announced,
     approve: { announcement: t.u32 },

@@ -21,7 +21,13 @@ export type Row<K extends keyof typeof guards.tables> = ValuesOf<(typeof guards.
 
 export const NOBODY = ZERO_HASH as string as AccountId;
 /** Below what each table holds, so that a fill never finds one full. */
-export const ROWS_MAX = { tallies: 2 ** 25, limits: 2 ** 22, pauses: 2 ** 22, protections: 2 ** 22 } as const;
+export const ROWS_MAX = {
+  tallies: 2 ** 25,
+  limits: 2 ** 22,
+  pauses: 2 ** 22,
+  pausedSubaccounts: 2 ** 24 - 1,
+  protections: 2 ** 22,
+} as const;
 
 const NO_TOTALS: Row<"counters"> = { paused: 0, resumed: 0, washPairs: 0, frontRuns: 0, rescues: 0 };
 

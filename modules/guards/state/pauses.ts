@@ -66,8 +66,10 @@ export function startPause(context: GuardsContext, slot: number, cause: Row<"pau
   const tillMs = block.timeMs + 1_000 * parameters.pauseSeconds;
   removePause(context, slot);
   markets.guarding.setPause(slot, tillMs);
-  if (tables.pauses.count < ROWS_MAX.pauses) tables.pauses.put({ tillMs, slot }, cause);
-  if (tables.ending.count < ROWS_MAX.pauses) tables.ending.put({ slot }, {});
+  // RW6: a pause must not depend on anybody's funds, so its rows follow the subaccount.
+  const rowsMax = context.changes.rowDeposits ? ROWS_MAX.pausedSubaccounts : ROWS_MAX.pauses;
+  if (tables.pauses.count < rowsMax) tables.pauses.put({ tillMs, slot }, cause);
+  if (tables.ending.count < rowsMax) tables.ending.put({ slot }, {});
   emit.paused({ ...idAt(context, slot), ...cause, tillMs });
   addToTotal(context, "paused");
 }

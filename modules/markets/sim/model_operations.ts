@@ -1,6 +1,7 @@
 /** Market operations in the model (X9 to X19). Each returns all conditions that fail. If there are none, it has been executed. Shares
  *  only result codes with `state/`. */
 
+import type { ModelRow } from "../../../simulator/modules/model_deposits.ts";
 import { MARKET_CODES as CODES } from "../../../types/markets/codes.ts";
 import { ALL_MARKETS, MARKET_STATES, MARKETS_ACCOUNT, type MarketState } from "../../../types/markets/markets.ts";
 import { OPERATION_CODES as OP } from "../../../types/transactions/result_codes.ts";
@@ -68,15 +69,25 @@ export class ModelMarketOperations extends ModelOrderOperations {
     const number = Number(fields.value("subaccount"));
     const name = `${owner}/${number}`;
     const { feeAsset, accountDeposit } = this.#ledger;
-    const cost = accountDeposit > 0n ? accountDeposit : this.model.parameters.subaccountFee;
+    const deposits = this.#ledger.deposits();
+    // RW4: the deposit of the row replaces `accountDeposit`.
+    const cost = accountDeposit === 0n ? this.model.parameters.subaccountFee : deposits.isOn ? 0n : accountDeposit;
     const way = { payer: owner, payee: accountDeposit > 0n ? STORAGE_DEPOSIT_ACCOUNT : FEE_ACCOUNT, asset: feeAsset };
     this.failIf(this.model.subaccounts.get(name) !== undefined, CODES.subaccountExists);
     this.failIf(this.#ledger.canPay(owner, feeAsset, cost) !== true, CODES.fundsTooLow);
     this.failIf(this.#ledger.overflows(way, cost), CODES.balanceOverflow);
     this.failIf(this.model.subaccounts.all().length >= this.model.limits.subaccountsMax, CODES.noRoom);
     if (!this.isFine) return;
-    this.#ledger.move(way, cost);
-    this.model.openSubaccount(owner, number);
+    const fullness = { used: this.model.subaccounts.all().length, max: this.model.limits.subaccountsMax };
+    this.#ledger.attempt(() => {
+      this.#ledger.move(way, cost);
+      this.model.openSubaccount(owner, number);
+      const code = deposits.lock(rowOf(this.model.subaccountOf(name).slot), owner, [fullness]);
+      this.failIf(code === OP.insufficientFunds, CODES.fundsTooLow);
+      this.failIf(code === OP.debitsOverflow || code === OP.creditsOverflow, CODES.balanceOverflow);
+      this.failIf(code !== OP.ok, CODES.noRoom);
+      return code === OP.ok;
+    });
   }
 
   #closeSubaccount(fields: ModelFields): void {
@@ -103,6 +114,7 @@ export class ModelMarketOperations extends ModelOrderOperations {
     model.slots.subaccounts.leave(slot);
     model.closed.set(String(slot), { owner, number });
     const { feeAsset, accountDeposit } = this.#ledger;
+    if (this.#ledger.deposits().release(rowOf(slot))) return;
     if (accountDeposit > 0n) this.#ledger.move({ payer: STORAGE_DEPOSIT_ACCOUNT, payee: owner, asset: feeAsset }, accountDeposit);
   }
 
@@ -237,3 +249,5 @@ export class ModelMarketOperations extends ModelOrderOperations {
     });
   }
 }
+
+const rowOf = (slot: number): ModelRow => ({ module: 1, table: 2, position: slot - 1, records: 1 });

@@ -1,12 +1,13 @@
 /** The base for validating market operations in the model. It collects all conditions that fail. */
 
+import type { ModelContext } from "../../../simulator/workload/module_model.ts";
 import { MARKET_CODES as CODES } from "../../../types/markets/codes.ts";
 import type { MarketsModel } from "./model.ts";
 import type { ModelFields } from "./model_fields.ts";
 import type { ModelMarket, ModelSubaccount } from "./model_records.ts";
 
 /** What the markets' model uses of the ledger: accounts and transfers. */
-export interface MarketsLedger {
+export interface MarketsLedger extends Pick<ModelContext, "deposits" | "attempt"> {
   readonly feeAsset: number;
   readonly accountDeposit: bigint;
   hasAsset(asset: number): boolean;

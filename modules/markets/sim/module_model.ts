@@ -74,7 +74,7 @@ export function marketsModelOf(ledger: LedgerModel): MarketsModel {
   return found.model;
 }
 
-function ledgerFor({ genesis: { parameters }, storage, move }: ModelContext): MarketsLedger {
+function ledgerFor({ genesis: { parameters }, storage, move, deposits, attempt }: ModelContext): MarketsLedger {
   const { feeAsset, accountDeposit } = parameters;
   const partiesOf = ({ payer, payee, asset }: Way): Parties | undefined => {
     const [from, to] = [storage.account(payer, asset), storage.account(payee, asset)];
@@ -83,6 +83,8 @@ function ledgerFor({ genesis: { parameters }, storage, move }: ModelContext): Ma
   return {
     feeAsset,
     accountDeposit,
+    deposits,
+    attempt,
     hasAsset: (asset) => storage.hasAsset(asset),
     canPay(id, asset, amount) {
       const payer = storage.account(id, asset);

@@ -39,7 +39,8 @@ export function createReceiptRules({ markets, parameters }: Genesis, bank: Recei
     apply(encoded, sender) {
       const operation = decodeMarketOperation(encoded);
       if (operation?.type === "assetAdmit") grains.set(operation.asset, 10n ** BigInt(operation.grainDigits));
-      const transfer = transferOf(operation, sender);
+      // RW4: the deposit of a subaccount's row replaces `accountDeposit`.
+      const transfer = accountDeposit > 0n && bank.hasRowDeposit(encoded) ? undefined : transferOf(operation, sender);
       return transfer && bank.move(transfer);
     },
   };

@@ -2,7 +2,8 @@
  *  into one vault, and withdrawals move back. Agents never move funds. Each operation checks everything before it changes anything, in
  *  the order of the codes. */
 
-import { AMOUNT_WORDS, copyWords, readInteger, writeAmount } from "../../../ledger/bank/amounts.ts";
+import { AMOUNT_WORDS, copyWords, readAmount, readInteger, writeAmount } from "../../../ledger/bank/amounts.ts";
+import type { DepositTable } from "../../../ledger/bank/row_deposits.ts";
 import { accountKey } from "../../../ledger/genesis_state.ts";
 import type { KernelState } from "../../../ledger/modules/kernel_state.ts";
 import { ACCOUNT, ID_WORDS } from "../../../ledger/tables/record_layout.ts";
@@ -12,6 +13,7 @@ import type { TransactionReader } from "../../../ledger/transactions/transaction
 import { assert } from "../../../types/assert.ts";
 import type { ChainParameters } from "../../../types/genesis.ts";
 import { MARKET_CODES as CODES } from "../../../types/markets/codes.ts";
+import { markets as declaration } from "../../../types/markets/declaration.ts";
 import { AGENT_RIGHTS, ORDER_LIMIT_OPTION } from "../../../types/markets/market_operation.ts";
 import { ALL_MARKETS, MARKETS_ACCOUNT } from "../../../types/markets/markets.ts";
 import { OPERATION_CODES } from "../../../types/transactions/result_codes.ts";
@@ -25,6 +27,14 @@ import type { MarketParty } from "./party.ts";
 import type { FillListener } from "./service.ts";
 
 const { ok } = OPERATION_CODES;
+
+const SUBACCOUNTS_TABLE: DepositTable = { module: declaration.id, number: 2, recordsPerRow: 1 };
+/** The markets' codes for a deposit that cannot be taken. All others are `noRoom`. */
+const DEPOSIT_CODES: ReadonlyMap<number, number> = new Map([
+  [OPERATION_CODES.insufficientFunds, CODES.fundsTooLow],
+  [OPERATION_CODES.debitsOverflow, CODES.balanceOverflow],
+  [OPERATION_CODES.creditsOverflow, CODES.balanceOverflow],
+]);
 
 export class AccountExecutor {
   readonly #ledger: KernelState;
@@ -65,16 +75,61 @@ export class AccountExecutor {
     this.#nowMs = timeMs;
   }
 
+  /** RW5: the most that opening a subaccount takes. Its deposit may double before the operation runs. */
+  get openingCostMax(): bigint {
+    const price = this.#rowDeposit;
+    return 2n * price + (price > 0n && this.#isDeposit ? 0n : readAmount(this.#cost, 0));
+  }
+
   open(at: number): number {
-    const { subaccounts, limits } = this.#state;
     if (this.#party.findOwn(this.#numberOf(at)) !== 0) return CODES.subaccountExists;
-    const [payer, payee] = [this.#accountOf(this.#feeAsset), this.#costAccount()];
-    const code = this.#validateMove({ payer, payee, amount: this.#cost });
-    if (code !== ok) return code;
+    const price = this.#rowDeposit;
+    if (price > 0n) return this.#openWithRowDeposit(price);
+    const code = this.#payCost();
+    if (code === ok) this.#add();
+    return code;
+  }
+
+  /** RW4: the row's deposit replaces `accountDeposit`, but not `subaccountFee`. */
+  #openWithRowDeposit(price: bigint): number {
+    const { undo, deposits } = this.#ledger;
+    undo.open();
+    let code = this.#isDeposit ? this.#validateRoom() : this.#payCost();
+    if (code === ok) {
+      const unpaid = deposits.lock(SUBACCOUNTS_TABLE, this.#add() - 1, { words: this.#words, at: PAYLOAD.sender, price });
+      code = unpaid === ok ? ok : (DEPOSIT_CODES.get(unpaid) ?? CODES.noRoom);
+    }
+    if (code === ok) undo.close();
+    else {
+      undo.rollBack();
+      this.#party.forget();
+    }
+    return code;
+  }
+
+  get #rowDeposit(): bigint {
+    const { subaccounts, limits } = this.#state;
+    return this.#ledger.deposits.priceOf(SUBACCOUNTS_TABLE, { used: subaccounts.count, max: limits.subaccountsMax });
+  }
+
+  #validateRoom(): number {
+    const { subaccounts, limits } = this.#state;
     if (subaccounts.count >= limits.subaccountsMax) return CODES.noRoom;
-    this.#move(payer, payee, this.#cost);
-    this.#state.noteOpening(this.#party.addOwn(), this.#height);
     return ok;
+  }
+
+  #payCost(): number {
+    const [payer, payee] = [this.#accountOf(this.#feeAsset), this.#costAccount()];
+    const code = this.#validateMove({ payer, payee, amount: this.#cost }) || this.#validateRoom();
+    if (code === ok) this.#move(payer, payee, this.#cost);
+    return code;
+  }
+
+  /** Returns the new subaccount's slot. */
+  #add(): number {
+    const slot = this.#party.addOwn();
+    this.#state.noteOpening(slot, this.#height);
+    return slot;
   }
 
   close(at: number): number {
@@ -94,7 +149,7 @@ export class AccountExecutor {
     });
     if (refused !== ok) return refused;
     subaccounts.end(slot);
-    if (!this.#isDeposit) return ok;
+    if (this.#ledger.deposits.release(SUBACCOUNTS_TABLE, slot - 1) || !this.#isDeposit) return ok;
     const [payer, payee] = [this.#costAccount(), this.#accountOf(this.#feeAsset)];
     if (this.#validateMove({ payer, payee, amount: this.#cost }) === ok) this.#move(payer, payee, this.#cost);
     return ok;

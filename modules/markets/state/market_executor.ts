@@ -132,7 +132,7 @@ export class MarketExecutor implements OperationHandler {
     const { feeAsset } = this.#parameters;
     const { assets } = this.#state;
     const kind = view.getUint8(at);
-    if (kind === KINDS.subaccountOpen) return this.#state.subaccountCost(this.#parameters);
+    if (kind === KINDS.subaccountOpen) return this.#accounts.openingCostMax;
     if (kind !== KINDS.deposit || view.getUint32(at + 4 * subject, true) !== feeAsset) return 0n;
     const slot = assets.find(Uint32Array.of(feeAsset));
     return slot === 0 ? 0n : 10n ** BigInt(assets.get(slot, MARKET_ASSET.grainDigits)) * view.getBigUint64(at + 4 * last, true);

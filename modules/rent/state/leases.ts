@@ -55,6 +55,11 @@ export class Leases implements Tenancy {
     this.#feeSlot = state.accounts.find(accountKey(FEE_ACCOUNT, parameters.feeAsset));
   }
 
+  /** The bound keeps an expiry a safe integer, however long a day is. */
+  get pendingLifeMsMax(): number {
+    return Math.min(LEASE_DAYS * this.clock.dayMs, 2 ** 52);
+  }
+
   get today(): number {
     return dayAt(this.clock, this.#block.timeMs);
   }

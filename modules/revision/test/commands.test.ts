@@ -118,7 +118,7 @@ t.test("RV4: upgrade plan revision names the next one, with nothing to fill in",
     const list = { chainId: "c".repeat(64), nextSequence: 3, modules: active, configured: [] };
     return draftPlan({ names: ["revision"], height: 90, modules: MODULES, list, choice: {} });
   };
-  t.strictSame((await draft([])).modules, [{ name: "revision", version: 1, parameters: {} }]);
+  t.strictSame((await draft([])).modules, [{ name: "revision", version: 1, parameters: { recordDeposit: "0", recordsMax: 0 } }]);
   await t.rejects(draft([{ name: "revision", version: LATEST }]), /has revision \d already/);
 });
 

@@ -1,0 +1,236 @@
+/** The deposits of rows, on the real ledger. A record costs 10 units here. */
+
+import t from "tap";
+import { plannedMarketsOf } from "../../../crypto/planned_markets.ts";
+import { plannedModuleOf } from "../../../crypto/table_proof.ts";
+import { decoded, implement } from "../../../ledger/modules/interface.ts";
+import { PAYLOAD, PAYLOAD_AT } from "../../../ledger/transactions/transaction_bytes.ts";
+import { ALICE, account, BOB, FEE_ASSET, operation, testGenesis, transfer } from "../../../test/ledger/ledger_world.ts";
+import { call, genesisPlanOf, linkedToNext, ModuleWorld } from "../../../test/ledger/modules/module_world.ts";
+import { MODULES } from "../../../test/support/modules.ts";
+import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";
+import { DEFAULT_MARKET_FIGURES } from "../../../types/markets/markets.ts";
+import { defineModule } from "../../../types/modules/declaration.ts";
+import { revision } from "../../../types/modules/revision.ts";
+import { doublingsOf } from "../../../types/modules/rows.ts";
+import { moduleAccountOf } from "../../../types/modules/table_layout.ts";
+import { rent } from "../../../types/rent/rent.ts";
+import { t as s } from "../../../types/schema/index.ts";
+import { FREE_NONCE_MIN } from "../../../types/sealing/key_holder.ts";
+import { FEE_ACCOUNT, STORAGE_DEPOSIT_ACCOUNT } from "../../../types/transactions/transaction.ts";
+
+const HOLDER = moduleAccountOf(revision.id);
+const ENTRY = plannedModuleOf(revision);
+const FEE_MAX_AT = PAYLOAD_AT + 4 * PAYLOAD.feeMax;
+const KEY = { number: s.u32 };
+const TABLES = {
+  small: { key: KEY, value: { mark: s.u32 } },
+  wide: { key: KEY, value: { text: s.text(200) } },
+  inner: { key: KEY, value: { mark: s.u32 } },
+  staked: { key: KEY, value: {} },
+};
+const WHERE = { table: s.enum("small", "wide", "inner", "staked"), number: s.u32 };
+const DECLARATION = {
+  id: 200,
+  name: "shelf",
+  version: 1,
+  tables: TABLES,
+  rows: { small: { deposit: true, max: 8 }, staked: { stake: 1 } },
+  operations: { put: WHERE, drop: WHERE, putFree: KEY },
+};
+const shelf = defineModule(DECLARATION);
+
+function stateOf(api, hooks = () => ({})) {
+  return implement(api, (context) => {
+    const { tables } = context;
+    const put = ({ table, number }) => tables[table].put({ number }, { mark: number + 1, text: "" }) ?? "ok";
+    return {
+      operations: {
+        put: decoded(context, "put", put),
+        drop: decoded(context, "drop", ({ table, number }) => (tables[table].delete({ number }) ? "ok" : "payerNotFound")),
+        putFree: decoded(context, "putFree", ({ number }) => put({ table: "small", number })),
+      },
+      free: { putFree: () => 0 },
+      // It reads the table whose entry is being added.
+      fullness: { inner: ({ number }) => ({ used: (tables.inner.get({ number: 0 })?.mark ?? 0) * number, max: 32 }) },
+      ...hooks(context),
+    };
+  });
+}
+
+function open({ states = [stateOf(shelf)], planned = [ENTRY], accountDeposit = 10n } = {}) {
+  const modules = [...planned, plannedModuleOf(shelf)].sort((left, right) => left.id - right.id);
+  const { parameters } = testGenesis({ rules: 2, accountDeposit });
+  return new ModuleWorld({ states, genesis: { parameters, plan: genesisPlanOf(...modules) } });
+}
+
+const put = (table, number) => call(shelf, "put", { table, number });
+const drop = (table, number) => call(shelf, "drop", { table, number });
+const pend = (amount, reference = 0) => [operation("pend", { asset: FEE_ASSET, account: BOB, amount, reference })];
+const balanceOf = (world, id) => world.ledger.query("feeBalance", id);
+const lockedOf = (world, id = ALICE) => world.module("revision").tables.depositors.get({ account: id })?.amount ?? 0n;
+
+/** What the operations take from the sender beside the fee, which is the same as what the deposits' account gains. */
+function costOf(world, operations, sender = ALICE) {
+  const sumOf = () => balanceOf(world, sender) + balanceOf(world, FEE_ACCOUNT);
+  const [before, held] = [sumOf(), balanceOf(world, HOLDER)];
+  const result = world.resultOf(operations, sender);
+  if (result !== "ok") return result;
+  return before - sumOf() === balanceOf(world, HOLDER) - held ? before - sumOf() : "the money went elsewhere";
+}
+
+t.test("RW1: every table of every module says who pays, and `follows` names a table", async (t) => {
+  const apis = MODULES.map(({ api }) => api);
+  const names = ["ledger.accounts", "markets.subaccounts", "markets.holdings", "markets.orders", "ledger.senders", "ledger.assets"];
+  names.push(...apis.flatMap(({ name, tables }) => Object.keys(tables).map((table) => `${name}.${table}`)));
+  const mistakes = apis.flatMap(({ name, tables, costs }) =>
+    Object.values(tables).flatMap((table) => {
+      const [rule, own] = [costs.rows[table.name], `${name}.${table.name}`];
+      if (rule === undefined) return table.key.words === 0 ? [] : [`${own} has no rule`];
+      const parent = rule.follows?.includes(".") ? rule.follows : `${name}.${rule.follows}`;
+      return rule.follows === undefined || (names.includes(parent) && parent !== own) ? [] : [`${own} follows ${parent}`];
+    }),
+  );
+  t.strictSame(mistakes, []);
+});
+
+t.test("RW2: the price doubles with each 32nd beyond half, by the table and by an inner bound", async (t) => {
+  t.strictSame(
+    [0, 511, 512, 543, 544, 991, 992, 1_023, 1_024, 5_000].map((used) => doublingsOf({ used, max: 1_024 })),
+    [0, 0, 1, 1, 2, 15, 16, 16, 16, 16],
+  );
+  const world = open();
+  t.strictSame(
+    [0, 1, 2, 3, 4, 5, 6, 7].map((number) => costOf(world, put("small", number))),
+    [10n, 10n, 10n, 10n, 20n, 320n, 5_120n, 81_920n],
+  );
+  t.equal(costOf(world, put("small", 0)), 0n, "an existing row");
+  t.equal(costOf(world, put("wide", 0)), 20n, "two records");
+  t.equal(costOf(world, put("staked", 0)), 0n);
+  t.strictSame([costOf(world, put("inner", 0)), costOf(world, put("inner", 18))], [10n, 80n]);
+  t.strictSame(world.module("shelf").tables.inner.get({ number: 18 }), { mark: 19 }, "the hook has disturbed neither key nor value");
+  t.equal(costOf(open({ accountDeposit: 0n }), put("small", 0)), 0n, "a chain without deposits");
+});
+
+t.test("RW3: all records with deposits raise the price, and have a limit", async (t) => {
+  const world = open({ planned: [plannedModuleOf(revision, { recordDeposit: 1n, recordsMax: 8 })] });
+  t.strictSame(
+    [put("wide", 0), put("staked", 0), put("wide", 1), pend(1n), put("wide", 2), put("small", 0)].map((each) => {
+      const before = lockedOf(world);
+      return world.resultOf(each) === "ok" ? lockedOf(world) - before : "failed";
+    }),
+    [2n, 0n, 2n, 2n, 64n, 8_192n],
+  );
+  t.strictSame([world.resultOf(put("small", 1), BOB), world.resultOf(pend(1n), ALICE)], ["tableFull", "pendingTableFull"]);
+  t.equal(world.upgrade(plannedModuleOf(revision, { recordDeposit: 1n, recordsMax: 2 ** 27 + 1 })), false);
+  t.equal(world.upgrade(plannedModuleOf(revision, { recordDeposit: 7n, recordsMax: 0 })), true);
+  t.strictSame([costOf(world, put("small", 1)), costOf(world, drop("small", 0))], [7n, -8_192n]);
+});
+
+t.test("RW4: the payer gets back what it paid, whoever removes the row, also after a snapshot", async (t) => {
+  const world = open();
+  for (let number = 0; number < 6; number++) world.send(put("small", number), number % 2 === 0 ? ALICE : BOB);
+  t.strictSame([lockedOf(world), lockedOf(world, BOB), balanceOf(world, HOLDER)], [40n, 340n, 380n]);
+  const [twin, before] = [world.twin(), balanceOf(world, BOB)];
+  const block = world.block([world.transaction([0, 1, 2, 3, 4, 5].flatMap((number) => drop("small", number)))]);
+  t.equal(twin.execute(block).stateRoot, world.ledger.execute(block).stateRoot);
+  t.strictSame([balanceOf(world, BOB) - before, balanceOf(world, HOLDER)], [340n, 0n]);
+  const { deposits, depositors, totals } = world.module("revision").tables;
+  t.strictSame([deposits.count, depositors.count, totals.get({})], [0, 0, { records: 0 }]);
+  world.send(put("small", 0), BOB);
+  t.equal(world.resultOf([operation("closeAccount", { asset: FEE_ASSET, account: ALICE })], BOB), "ok");
+  const fees = balanceOf(world, FEE_ACCOUNT);
+  world.send(drop("small", 0));
+  t.equal(balanceOf(world, FEE_ACCOUNT) - fees, 13n + 10n, "L24: the deposit of a closed account");
+});
+
+t.test("RW4: a rollback or a lack of funds leaves neither row nor deposit", async (t) => {
+  const world = open();
+  const failing = transfer(account("nobody"), 1n);
+  world.send([...linkedToNext(put("small", 0)), failing]);
+  t.strictSame([lockedOf(world), balanceOf(world, HOLDER)], [0n, 0n]);
+  world.send(put("small", 0));
+  world.send([...linkedToNext(drop("small", 0)), failing]);
+  t.strictSame([lockedOf(world), balanceOf(world, HOLDER)], [10n, 10n]);
+  world.send([transfer(BOB, balanceOf(world, ALICE) - 13n - 22n)]);
+  t.equal(world.resultOf(put("small", 1)), "insufficientFunds", "9 are left after the fee");
+  t.equal(world.module("shelf").tables.small.count, 1);
+});
+
+t.test("RW4: a row from revision 0 returns nothing, and a plan returns the deposits of a table that it replaces", async (t) => {
+  const second = { ...DECLARATION, version: 2, tables: { ...TABLES, wide: { key: KEY, value: {} } }, rows: { inner: "operator" } };
+  const failing = defineModule({ id: 201, name: "failing", version: 1 });
+  const states = [stateOf(shelf), stateOf(defineModule(second)), implement(failing, () => ({ activate: () => undefined.fail }))];
+  const world = open({ states, planned: [] });
+  t.equal(costOf(world, put("small", 0)), 0n);
+  world.upgrade(ENTRY);
+  for (const table of ["small", "wide", "inner"]) world.send(put(table, 1));
+  t.strictSame([costOf(world, drop("small", 0)), lockedOf(world)], [0n, 40n]);
+  t.equal(world.upgrade(plannedModuleOf(states[1].api), plannedModuleOf(failing)), false);
+  t.equal(lockedOf(world), 40n, "a dropped plan");
+  t.equal(world.upgrade(plannedModuleOf(states[1].api)), true);
+  t.strictSame([lockedOf(world), balanceOf(world, HOLDER), costOf(world, drop("small", 1))], [10n, 10n, -10n]);
+});
+
+t.test("RW4: a pending transfer locks a deposit until it ends, and with rent it ends", async (t) => {
+  const world = open();
+  const end = (kind, reference, amount) => world.resultOf([operation(kind, { account: ALICE, reference, amount })], BOB);
+  for (const life of [0, 0, 15]) world.send(pend(5n, life));
+  t.equal(lockedOf(world), 30n);
+  t.strictSame([end("post", 0, 5n), lockedOf(world), end("void", 1, 0n), lockedOf(world)], ["ok", 20n, "ok", 0n]);
+  t.equal(world.resultOf(pend(balanceOf(world, ALICE) - 13n - 9n)), "insufficientFunds");
+  t.equal(world.resultOf(pend(balanceOf(world, ALICE) - 13n - 10n)), "ok");
+  const rented = (...planned) => open({ planned: [plannedModuleOf(rent, { rentPerDay: 1, dayMs: 1_000 }), ...planned] });
+  for (const [chain, tooLong, pending] of [
+    [rented(), "ok", 10n],
+    [rented(ENTRY), "timeToLiveTooLong", 0n],
+  ]) {
+    t.strictSame([chain.resultOf(pend(5n, 180_001_000)), chain.resultOf(pend(5n))], [tooLong, "ok"]);
+    chain.execute([], { timeMs: chain.ledger.query("timeMs") + 180_000 });
+    t.equal(chain.ledger.query("account", { account: ALICE, asset: FEE_ASSET }).record.debitsPending, pending);
+  }
+});
+
+t.test("RW4: a subaccount locks a row's deposit in place of an account's, and an older one gets that back", async (t) => {
+  const markets = plannedMarketsOf({ venue: BOB, subaccountFee: 1n, ...DEFAULT_MARKET_FIGURES });
+  const world = open({ planned: [markets] });
+  const send = (type, subaccount) => [encodeMarketOperation({ type, subaccount })];
+  world.send(send("subaccountOpen", 0));
+  world.upgrade(plannedModuleOf(revision, { recordDeposit: 25n, recordsMax: 0 }));
+  t.equal(world.ledger.query("spending", world.transaction(send("subaccountOpen", 1))), 50n, "RW5");
+  t.strictSame([costOf(world, send("subaccountOpen", 1)), costOf(world, send("subaccountClose", 1))], [25n, -25n]);
+  t.equal(balanceOf(world, STORAGE_DEPOSIT_ACCOUNT), 10n);
+  world.send(send("subaccountClose", 0));
+  t.equal(balanceOf(world, STORAGE_DEPOSIT_ACCOUNT), 0n);
+  world.send([transfer(BOB, balanceOf(world, ALICE) - 13n - 16n - 24n)]);
+  t.strictSame(world.send([...send("subaccountOpen", 1), ...send("subaccountClose", 1)]), ["fundsTooLow", "subaccountNotFound"]);
+});
+
+t.test("RW5: deposits count as spending", async (t) => {
+  const ask = (world) => [
+    world.ledger.query("hidesSpending", world.transaction(put("small", 0))),
+    world.ledger.query("spending", world.transaction(pend(5n))),
+  ];
+  t.strictSame(ask(open()), [true, 25n]);
+  t.strictSame(ask(open({ planned: [] })), [false, 5n]);
+});
+
+t.test("RW6: hooks, their operations and free operations pay nothing, and a hook's removal refunds", async (t) => {
+  const payload = new Uint8Array(shelf.operations.put.bytes);
+  shelf.operations.put.encode({ table: "small", number: 101 }, payload, 0);
+  const hooks = ({ tables, operations }) => ({
+    endBlock({ height }) {
+      tables.small.put({ number: 100 }, { mark: 0 });
+      operations.execute({ module: shelf.id, operation: 0, payload });
+      if (height === 3) tables.small.delete({ number: 1 });
+    },
+  });
+  const world = open({ states: [stateOf(shelf, hooks)] });
+  const paid = world.transaction(call(shelf, "putFree", { number: 0 }), ALICE, FREE_NONCE_MIN).bytes.slice();
+  paid.fill(0, FEE_MAX_AT, FEE_MAX_AT + 8);
+  world.execute([world.ledger.parse(paid).transaction]);
+  t.strictSame([world.module("shelf").tables.small.count, balanceOf(world, HOLDER)], [3, 0n]);
+  t.equal(costOf(world, put("small", 1)), 10n);
+  world.execute();
+  t.equal(lockedOf(world), 0n);
+});
