@@ -39,6 +39,8 @@ export interface EmbeddedOptions {
   readonly builders?: number | undefined;
   /** Transactions per second that the testnet itself submits. Defaults to 0. */
   readonly load?: number | undefined;
+  /** Light traffic of every module that can share a chain. */
+  readonly workload?: "all" | undefined;
   readonly runtime?: RuntimeChoice | undefined;
   /** The file of your own application, as a path or a file URL. A relative path starts at the working directory. "null" only orders
    *  opaque bytes, and has no accounts. */

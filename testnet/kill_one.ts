@@ -26,7 +26,11 @@ export interface KillOneReport {
 const POLL_INTERVAL_MS = 50;
 /** A third of a short run is less than the timeout of a view that the killed validator leads. */
 const PROGRESS_DEADLINE_MS = 15_000;
-const CATCH_UP_DEADLINE_MS = 60_000;
+/** The longest time in which the gap to the others may reach no new low. */
+const GAP_DEADLINE_MS = 60_000;
+/** Above this gap in blocks, frequent polls would only slow the validators down. */
+const NEAR_GAP = 200;
+const FAR_POLL_INTERVAL_MS = 500;
 
 export interface KillOneContext {
   readonly cluster: Cluster;
@@ -89,18 +93,20 @@ async function waitForProgress({ monitor, nowMs, sleep }: KillOneContext, height
 /** The validator has caught up when it has the height that the others had in the previous sample. */
 async function waitUntilCaughtUp(context: KillOneContext, validator: number, heightMin: number): Promise<number> {
   const { monitor, nowMs, sleep } = context;
-  const untilMs = nowMs() + CATCH_UP_DEADLINE_MS;
+  let least = { gap: Number.POSITIVE_INFINITY, atMs: nowMs() };
   let othersBefore = heightMin;
   for (;;) {
     const sample = await monitor.sample();
     const own = sample.statuses.get(validator)?.finalHeight ?? 0;
     if (own >= othersBefore) return own;
-    if (nowMs() > untilMs) {
-      const seconds = CATCH_UP_DEADLINE_MS / 1_000;
-      const head = `validator ${validator} did not catch up within ${seconds} s of its restart (final height ${own}, others ${sample.finalHeight})`;
+    othersBefore = Math.max(othersBefore, sample.finalHeight);
+    const gap = othersBefore - own;
+    if (gap < least.gap) least = { gap, atMs: nowMs() };
+    if (nowMs() > least.atMs + GAP_DEADLINE_MS) {
+      const seconds = GAP_DEADLINE_MS / 1_000;
+      const head = `validator ${validator} did not catch up: it came no closer for ${seconds} s (final height ${own}, others ${othersBefore})`;
       throw new CommandFailure("liveness", [head, ...describeWaiting(sample)].join("\n  "));
     }
-    othersBefore = Math.max(othersBefore, sample.finalHeight);
-    await sleep(POLL_INTERVAL_MS);
+    await sleep(own > 0 && gap > NEAR_GAP ? FAR_POLL_INTERVAL_MS : POLL_INTERVAL_MS);
   }
 }

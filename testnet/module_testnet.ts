@@ -26,6 +26,10 @@ export interface ModuleTestnet<Settings = unknown> extends AcrossHooks {
   parametersOf?(network: { readonly operator: AccountId }): Values;
   /** Returns undefined if the options ask for none of the module's traffic. Throws CommandFailure "usage". */
   plan(values: Readonly<Record<string, unknown>>, network: PlannedNetwork): ModuleNeeds<Settings> | undefined;
+  /** TN38: its part of `--workload all`. */
+  workload?(values: Readonly<Record<string, unknown>>, network: PlannedNetwork): WorkloadPart;
+  /** Its traffic uses no earlier one and opens no market, so a workload starts it at once. */
+  readonly isIndependent?: true;
   /** Resolves when the traffic runs. Called after the first final block. */
   start(settings: Settings, context: ModuleContext): Promise<ModuleRun>;
   /** TN35: in place of `start`, for traffic between clusters. Called once, when all have a final block, with each one's context. */
@@ -34,6 +38,12 @@ export interface ModuleTestnet<Settings = unknown> extends AcrossHooks {
   readonly service?: ModuleService;
   /** Called in each node's process before it starts, if the plan has a `plantedBug`. */
   plantBug?(bug: number): Promise<void>;
+}
+
+/** Either values for the module's options, of which the first switches its traffic on, or the reason why it has none. */
+export interface WorkloadPart {
+  readonly options?: Readonly<Record<string, string | true>>;
+  readonly leftOut?: string;
 }
 
 export interface ModuleService {
@@ -78,7 +88,7 @@ export interface ModuleNeeds<Settings = unknown> {
   readonly contradiction?: string;
 }
 
-export type ModulePlan = ModuleNeeds & { readonly name: string };
+export type ModulePlan = ModuleNeeds & { readonly name: string; readonly isLight?: boolean };
 
 /** The running chain, as a module's traffic sees it. */
 export interface RunningChain {
@@ -100,6 +110,8 @@ export interface RunningChain {
 
 export interface ModuleContext extends RunningChain {
   readonly accounts: readonly FundedAccount[];
+  /** TN38: the traffic shares the machine with that of all other modules, perhaps for hours. */
+  readonly isLight?: boolean | undefined;
   /** The traffic of earlier modules, by their names. */
   readonly earlier: ReadonlyMap<string, ModuleRun>;
 }
@@ -185,13 +197,27 @@ export async function* startModules(
   const flood = plans.find(({ name }) => name === FLOOD_NAME);
   const spammers = accounts.slice(from, from + (flood?.accounts ?? 0));
   from += spammers.length;
-  for (const plan of plans.filter((each) => each !== flood)) {
+  const ahead = new Map<string, Promise<ModuleRun>>();
+  const starts = plans.flatMap((plan) => {
+    if (plan === flood) return [];
     const module = modules.find(({ name }) => name === plan.name);
-    const context = { ...chain, earlier, accounts: accounts.slice(from, from + plan.accounts) };
-    const run = await (module?.start?.(plan.settings, context) ?? startAcross(module, plan, context));
-    earlier.set(plan.name, run);
-    yield [plan.name, run];
+    const context = { ...chain, earlier, isLight: plan.isLight, accounts: accounts.slice(from, from + plan.accounts) };
+    const start = (): Promise<ModuleRun> => module?.start?.(plan.settings, context) ?? startAcross(module, plan, context);
     from += plan.accounts;
+    if (plan.isLight === true && module?.isIndependent === true) ahead.set(plan.name, start());
+    return [[plan.name, start] as const];
+  });
+  // A failure is thrown in its turn.
+  void Promise.allSettled(ahead.values());
+  try {
+    for (const [name, start] of starts) {
+      const run = await (ahead.get(name) ?? start());
+      ahead.delete(name);
+      earlier.set(name, run);
+      yield [name, run];
+    }
+  } finally {
+    await Promise.allSettled([...ahead.values()].map(async (starting) => (await starting).stop()));
   }
   // It begins last, since the modules set themselves up with ordinary transactions.
   if (flood !== undefined) yield [FLOOD_NAME, (await import("./flood/flood.ts")).startFlood({ ...chain, accounts: spammers })];

@@ -142,7 +142,10 @@ export function createMonitor(options: {
       // A validator that does not respond is asked again in the next round. After the last round, the caller sees what is missing.
       await Promise.allSettled(options.targets().map(takeBlocksOf));
     },
-    restarted: (validator) => agreement.recheck(validator),
+    restarted(validator) {
+      agreement.recheck(validator);
+      usage.restarted(validator);
+    },
     agreement,
     get finality() {
       return finality.sinceReset;

@@ -10,8 +10,9 @@ import { applicationChoiceOf } from "../node/modules/application_option.ts";
 import { clusterFolderOf, keptClustersIn } from "./clusters/directory.ts";
 import { CLUSTERS_OPTION, type ClustersChoice, clustersOf } from "./clusters/options.ts";
 import { type KeptNetwork, keptNetworkIn } from "./directory.ts";
-import { type ModulePlan, moduleOptionsOf, planModules, type TestnetModule } from "./module_testnet.ts";
+import { type ModulePlan, moduleOptionsOf, type TestnetModule } from "./module_testnet.ts";
 import { activatedOf, type GivenParameters, givenParametersOf, MODULE_OPTION } from "./modules/activation.ts";
+import { planTraffic, WORKLOAD_OPTION, type Workload } from "./modules/workload.ts";
 import type { ApplicationName } from "./network_files.ts";
 import { RECEIPTS_OPTIONS, receiptsOf } from "./receipts_option.ts";
 import { SIGNATURES_OPTION, type SignaturesChoice, signaturesOf } from "./signatures_option.ts";
@@ -28,6 +29,7 @@ export interface TestnetOptions extends SignaturesChoice, FinalityChoice, Revisi
   readonly bundles: number;
   /** Traffic of modules. It replaces the default load. */
   readonly modulePlans: readonly ModulePlan[];
+  readonly workload?: Workload;
   /** The state root covers the results of transactions. */
   readonly receipts: boolean;
   readonly operationsPerTransaction: number;
@@ -141,6 +143,7 @@ const RUN_OPTIONS = {
 
 export const testnetOptionsOf = (modules: readonly TestnetModule[]) => ({
   ...TRAFFIC_OPTIONS,
+  ...WORKLOAD_OPTION,
   ...moduleOptionsOf(modules),
   ...RUN_OPTIONS,
 });
@@ -155,6 +158,7 @@ export const usageOf = (modules: readonly TestnetModule[]): string =>
     examples: [
       "sealstone testnet --load 200 --duration 20",
       "sealstone testnet --validators 7 --duration 60 --kill-one   # one dies, returns and catches up",
+      "sealstone testnet --workload all --duration 1h --kill-one   # all modules on one chain",
       ...modules.flatMap(({ help }) => help?.example ?? []),
       "sealstone testnet --keep --data venue                       # later, --data venue goes on with it",
     ],
@@ -167,8 +171,8 @@ export function parseOptions(args: readonly string[], ownRuntime: "node" | "deno
   if (values.help === true) return { type: "help" };
   const { kept, ...clusters } = networksOf(values);
   const { application, applicationFile = kept?.applicationFile } = applicationChoiceOf(values.application ?? kept?.application ?? "ledger");
-  const modulePlans = planModules(modules, values, { application, kept, ...clusters });
-  const load = integerOf(values.load, { name: "--load", min: 0, max: LOAD_MAX, fallback: modulePlans.length === 0 ? 20 : 0 });
+  const traffic = planTraffic(modules, values, { application, kept, ...clusters });
+  const load = integerOf(values.load, { name: "--load", min: 0, max: LOAD_MAX, fallback: traffic.modulePlans.length === 0 ? 20 : 0 });
   const builders = integerOf(values.builders, { name: "--builders", min: 0, max: BUILDERS_MAX, fallback: kept?.builders ?? 0 });
   const options: TestnetOptions = {
     validators: integerOf(values.validators, {
@@ -186,7 +190,7 @@ export function parseOptions(args: readonly string[], ownRuntime: "node" | "deno
       max: BUNDLES_MAX,
       fallback: builders === 0 ? 0 : load / LOAD_PER_BUNDLE,
     }),
-    modulePlans,
+    ...traffic,
     ...clusters,
     ...signaturesOf(values),
     ...finalityChoiceOf(values),

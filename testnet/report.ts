@@ -5,6 +5,7 @@ import process from "node:process";
 import type { Output } from "../node/command/output.ts";
 import type { Cluster } from "./cluster.ts";
 import type { RunDirectory } from "./directory.ts";
+import { describeWorkload } from "./modules/workload.ts";
 import type { NetworkFiles } from "./network_files.ts";
 import type { TestnetOptions } from "./options.ts";
 import { FEE_ASSET, PREFUNDED_AMOUNT, TESTNET_PASSPHRASE } from "./parameters.ts";
@@ -28,6 +29,7 @@ export function announceStart({ options, output }: ReportContext): void {
   const load = options.sealed === 0 ? open : `${open} and ${options.sealed} sealed ones/s`;
   const application = options.applicationFile ?? options.application;
   output.say(`starting ${options.validators} validators on ${options.runtime}, application ${application}, ${load}, ${until}`);
+  if (options.workload !== undefined) output.say(describeWorkload(options.workload).join("\n"));
   output.event({ type: "start", ...options, durationMs: options.durationMs ?? null, dataDirectory: options.dataDirectory ?? null });
 }
 

@@ -14,6 +14,7 @@ import { type KillOneReport, killOne, restartKilled } from "./kill_one.ts";
 import type { Load } from "./load.ts";
 import { clusterNeedsOf, type ModuleReport, type ModuleRun, startModules, type TestnetModule } from "./module_testnet.ts";
 import { withPlannedTraffic } from "./modules/activation.ts";
+import { concludeModules, eachModule } from "./modules/ending.ts";
 import { createMonitor, describeWaiting, type Monitor } from "./monitor.ts";
 import type { NetworkFiles } from "./network_files.ts";
 import { requireAgreement } from "./observed_agreement.ts";
@@ -122,7 +123,7 @@ async function runToEnd(context: RunContext, parts: Parts): Promise<number> {
     if (!(error instanceof RunEnded)) fail(context, parts, failureOf(error));
   }
   if (parts.firstFinalMs === undefined && parts.failure === undefined) output.say("ended before the first final block");
-  await stopTraffic(parts);
+  for (const failure of await stopTraffic(parts)) fail(context, parts, failure);
   parts.client.close();
   parts.dashboard?.close();
   await parts.cluster?.stop();
@@ -141,11 +142,11 @@ async function runToEnd(context: RunContext, parts: Parts): Promise<number> {
   return summary.exitCode;
 }
 
-/** Stops all traffic but the open load. */
-async function stopTraffic({ sealed, builders, moduleRuns }: Parts): Promise<void> {
+/** Stops all traffic but the open load. Returns the failures of modules, so that one of them keeps no other running. */
+async function stopTraffic({ sealed, builders, moduleRuns }: Parts): Promise<readonly CommandFailure[]> {
   sealed?.stop();
   builders?.traffic.stop();
-  for (const run of moduleRuns.values()) await run.stop();
+  return eachModule(moduleRuns, (run) => run.stop());
 }
 
 /** Records the failure and ends whatever still waits. */
@@ -255,7 +256,11 @@ async function beginModules(context: RunContext, parts: Parts, network: RunningN
   const { accounts } = network.files;
   const { open, guests } = accountRangesOf(options, accounts.length);
   parts.idleAccounts = [...(options.load === 0 ? [open] : []), guests].flatMap(({ from, count }) => accounts.slice(from, from + count));
-  const chain = { ...sealedContext(context, parts, network), say: output.say, isMeasured: true, group, cluster: network.cluster };
+  const { cluster } = network;
+  // A validator that is still catching up would leave the traffic without results.
+  const isBehind = (validator: number): boolean => parts.killOne?.validator === validator && parts.killOne.caughtUpMs === undefined;
+  const targets = () => cluster.serving().filter(({ validator }) => !isBehind(validator));
+  const chain = { ...sealedContext(context, parts, network), targets, say: output.say, isMeasured: true, group, cluster };
   for await (const [name, run] of startModules(modules, options.modulePlans, chain)) parts.moduleRuns.set(name, run);
 }
 
@@ -355,7 +360,7 @@ async function conclude(context: RunContext, parts: Parts, cluster: Cluster, mon
     await monitor.takeBlocks();
     parts.measured = { ms, transactions: monitor.agreement.transactions - transactions, sealed: monitor.sealed.executed - sealed };
   }
-  await stopTraffic(parts);
+  const failures = [...(await stopTraffic(parts))];
   if (parts.builders !== undefined) parts.builders = await withBids({ cluster, client: parts.client }, parts.builders);
   await settle({
     loads: [parts.load, parts.sealed?.load].filter((load) => load !== undefined),
@@ -367,11 +372,7 @@ async function conclude(context: RunContext, parts: Parts, cluster: Cluster, mon
     nowMs: context.nowMs,
     sleep: (ms) => new Promise((resolve) => setTimeout(resolve, ms)),
   });
-  for (const [name, run] of parts.moduleRuns) {
-    const report = await run.conclude();
-    if (report.summary === undefined) continue;
-    for (const [field, each] of Object.entries({ [report.field ?? name]: report, ...report.others })) parts.moduleReports.set(field, each);
-  }
+  failures.push(...(await concludeModules(parts.moduleRuns, parts.moduleReports)));
   const { finalHeight } = await monitor.sample();
   await compareUpTo(context, cluster, monitor, finalHeight);
   requireAgreement(monitor.agreement);
@@ -380,6 +381,7 @@ async function conclude(context: RunContext, parts: Parts, cluster: Cluster, mon
   const isMoreFinal =
     monitor.agreement.transactions - otherOpenOf(parts) > taken(parts.load) || monitor.sealed.ordered > taken(parts.sealed?.load);
   if (witness !== undefined && isMoreFinal) await requireNoneRepeated(parts.client, witness.rpc, finalHeight);
+  if (failures[0] !== undefined) throw failures[0];
 }
 
 /** Open transactions that do not belong to the load. */

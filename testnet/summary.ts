@@ -6,7 +6,9 @@ import type { BundleCounters } from "./builders.ts";
 import { type Histogram, percentile } from "./histogram.ts";
 import type { CatchUp, KillOneReport } from "./kill_one.ts";
 import type { LoadCounters } from "./load.ts";
+import { describeMemory, type MemoryTrend } from "./memory_trend.ts";
 import type { ModuleReport } from "./module_testnet.ts";
+import { describeWorkload, type Workload } from "./modules/workload.ts";
 import type { Monitor } from "./monitor.ts";
 import type { AgreementCheck } from "./observed_agreement.ts";
 import type { TestnetOptions } from "./options.ts";
@@ -59,7 +61,9 @@ export interface Summary {
   readonly cpuMsPerView: number | null;
   /** Fraction of one core, by validator. */
   readonly cpu: readonly number[];
-  readonly memoryBytes: readonly { readonly first: number; readonly last: number }[];
+  readonly memoryBytes: readonly ({ readonly first: number; readonly last: number } & MemoryTrend)[];
+  /** Undefined without --workload. `startedMs` counts from the start of this process until all traffic ran. */
+  readonly workload: (Workload & { readonly startedMs: number | null }) | undefined;
   /** How long the measurement ran. */
   readonly measuredMs: number;
 }
@@ -139,6 +143,8 @@ export interface RunResult {
   /** By module name. */
   readonly moduleReports?: ReadonlyMap<string, ModuleReport>;
   readonly killOne: KillOneReport | undefined;
+  /** When all traffic had started. */
+  readonly measuredFrom?: { readonly atMs: number } | undefined;
   /** The interval over which rates are measured, and the transactions that became final in it. */
   readonly measured: { readonly ms: number; readonly transactions: number; readonly sealed: number };
 }
@@ -178,7 +184,8 @@ export function summaryOf(result: RunResult): Summary {
     catchUp,
     cpuMsPerView: rounded(monitor?.usage.cpuMsPerView, 3),
     cpu: usage.map(({ cpu }) => rounded(cpu, 4) ?? 0),
-    memoryBytes: usage.map(({ memoryFirstBytes, memoryLastBytes }) => ({ first: memoryFirstBytes, last: memoryLastBytes })),
+    memoryBytes: usage.map((each) => ({ first: each.memoryFirstBytes, last: each.memoryLastBytes, ...each.memory.summary() })),
+    workload: options.workload && { ...options.workload, startedMs: rounded(result.measuredFrom?.atMs, 0) },
     measuredMs: Math.round(result.measured.ms),
   };
 }
@@ -196,7 +203,7 @@ export function describeSummary(summary: Summary, moduleReports: ReadonlyMap<str
     `  transactions: ${transactions.submitted} submitted, ${transactions.finalized} final, ${transactions.refused} refused, ${transactions.unfinished} unfinished, ${transactions.heldBack} held back`,
     `  ${summary.txPerSecond} tx/s, ${summary.operationsPerSecond} operations/s, ${summary.payloadMBPerSecond} MB/s; finality p50 ${summary.finalityMs.p50 ?? "–"} ms, p99 ${summary.finalityMs.p99 ?? "–"} ms`,
   ];
-  const { killOne, catchUp, sealed, builders } = summary;
+  const { killOne, catchUp, sealed, builders, workload } = summary;
   if (summary.finality === "fast")
     lines.push(`  fast finality: ${percentOf(summary.fastShare)} of the blocks with transactions were final in two message delays`);
   if (sealed !== undefined) {
@@ -206,6 +213,7 @@ export function describeSummary(summary: Summary, moduleReports: ReadonlyMap<str
     );
   }
   if (builders !== undefined) lines.push(...describeBuilders(builders));
+  if (workload !== undefined) lines.push(...describeWorkload(workload).map((line) => `  ${line}`));
   for (const [name, { text }] of moduleReports) lines.push(`  ${name}: ${text}`);
   if (killOne !== undefined) {
     const level = killOne.caughtUpMs === undefined ? "it did not catch up" : `level again ${killOne.caughtUpMs} ms after its restart`;
@@ -216,6 +224,8 @@ export function describeSummary(summary: Summary, moduleReports: ReadonlyMap<str
   const cpu = summary.cpu.map((fraction) => `${(100 * fraction).toFixed(1)} %`).join(", ");
   const memory = summary.memoryBytes.map(({ last }) => `${Math.round(last / 1e6)} MB`).join(", ");
   if (cpu !== "") lines.push(`  CPU of each validator: ${cpu}; memory: ${memory}`);
+  for (const [validator, each] of summary.memoryBytes.entries())
+    if (workload !== undefined || each.trend !== null) lines.push(`  memory of validator ${validator}: ${describeMemory(each)}`);
   return lines.join("\n");
 }
 

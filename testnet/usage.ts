@@ -1,5 +1,6 @@
 /** Measures CPU, memory, views and fast blocks of each validator over an interval. Its counters start at zero when it restarts. */
 
+import { createMemoryHistory, type MemoryHistory } from "./memory_trend.ts";
 import type { ValidatorStatus } from "./rpc_shapes.ts";
 
 export interface ValidatorUsage {
@@ -8,10 +9,13 @@ export interface ValidatorUsage {
   readonly cpu: number;
   readonly memoryFirstBytes: number;
   readonly memoryLastBytes: number;
+  readonly memory: Pick<MemoryHistory, "summary">;
 }
 
 export interface Usage {
   update(validator: number, status: ValidatorStatus, nowMs: number): void;
+  /** Its next status is of a new process. */
+  restarted(validator: number): void;
   readonly validators: readonly ValidatorUsage[];
   /** Mean CPU time that one validator spends on one view, in ms; undefined before the first view has passed. */
   readonly cpuMsPerView: number | undefined;
@@ -34,6 +38,7 @@ interface Tally {
   views: number;
   readonly memoryFirstBytes: number;
   memoryLastBytes: number;
+  readonly memory: MemoryHistory;
 }
 
 const NO_BLOCKS = { blocks: 0, fastBlocks: 0 };
@@ -48,8 +53,9 @@ export function createUsage(): Usage {
       if (status.fastFinality !== undefined) fast ??= { ...NO_BLOCKS };
       const tally = tallies.get(validator);
       if (tally === undefined) {
-        const memory = status.memoryBytes;
-        tallies.set(validator, { last: sample, watchedMs: 0, cpuMs: 0, views: 0, memoryFirstBytes: memory, memoryLastBytes: memory });
+        const [bytes, memory] = [status.memoryBytes, createMemoryHistory()];
+        memory.add(nowMs, bytes);
+        tallies.set(validator, { last: sample, watchedMs: 0, cpuMs: 0, views: 0, memoryFirstBytes: bytes, memoryLastBytes: bytes, memory });
         return;
       }
       // The interval around a restart is not counted.
@@ -63,8 +69,10 @@ export function createUsage(): Usage {
         }
       }
       tally.last = sample;
+      tally.memory.add(nowMs, status.memoryBytes);
       tally.memoryLastBytes = status.memoryBytes;
     },
+    restarted: (validator) => tallies.get(validator)?.memory.restarted(),
     get validators() {
       const rows = [...tallies].sort(([left], [right]) => left - right);
       return rows.map(([validator, tally]) => ({
@@ -72,6 +80,7 @@ export function createUsage(): Usage {
         cpu: tally.watchedMs > 0 ? tally.cpuMs / tally.watchedMs : 0,
         memoryFirstBytes: tally.memoryFirstBytes,
         memoryLastBytes: tally.memoryLastBytes,
+        memory: tally.memory,
       }));
     },
     get fastFinality() {

@@ -11,6 +11,7 @@ import { formatTable } from "../../node/command/result.ts";
 import { commandLineOf, OWN_RUNTIME, PROJECT_ROOT } from "../../node/command/runtimes.ts";
 import { defaultNodeUrl, defaultPort } from "../../node/command/testnet_registry.ts";
 import { assert } from "../../types/assert.ts";
+import { describeWorkload } from "../modules/workload.ts";
 import { readLogTail } from "../processes.ts";
 import { describeClusters, type TestnetAccess } from "./banner.ts";
 import { claimDirectory, clearClusters, findNames, type TestnetDirectory, testnetDirectoryOf } from "./directories.ts";
@@ -30,8 +31,10 @@ export async function up(plan: HostPlan, output: Output): Promise<void> {
   });
   const [first] = clusters;
   assert(first !== undefined, "a testnet has a cluster");
-  output.say([describeClusters(clusters), await describeNextSteps(plan, first)].join("\n\n"));
-  output.event({ type: "up", ...first, ...(clusters.length > 1 && { clusters }) });
+  const { workload } = plan;
+  const described = workload === undefined ? [] : [describeWorkload(workload).join("\n")];
+  output.say([describeClusters(clusters), ...described, await describeNextSteps(plan, first)].join("\n\n"));
+  output.event({ type: "up", ...first, workload, ...(clusters.length > 1 && { clusters }) });
 }
 
 async function describeNextSteps({ name, clusters }: HostPlan, { url, accounts }: TestnetAccess): Promise<string> {

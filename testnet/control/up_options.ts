@@ -7,15 +7,16 @@ import { REVISION_OPTION, type RevisionChoice, revisionChoiceOf } from "../../no
 import { OWN_RUNTIME, type RuntimeChoice } from "../../node/command/runtimes.ts";
 import { type ApplicationChoice, applicationChoiceOf } from "../../node/modules/application_option.ts";
 import { CLUSTERS_OPTION, type ClustersChoice, clustersOf } from "../clusters/options.ts";
-import { type ModulePlan, moduleOptionsOf, planModules, type TestnetModule } from "../module_testnet.ts";
+import { moduleOptionsOf, type TestnetModule } from "../module_testnet.ts";
 import { activatedOf, type GivenParameters, givenParametersOf, MODULE_OPTION } from "../modules/activation.ts";
+import { type PlannedTraffic, planTraffic, WORKLOAD_OPTION } from "../modules/workload.ts";
 import { BUILDERS_MAX, TESTNET_VALIDATORS_MAX } from "../options.ts";
 import { RECEIPTS_OPTIONS, receiptsOf } from "../receipts_option.ts";
 import { SIGNATURES_OPTION, type SignaturesChoice, signaturesOf } from "../signatures_option.ts";
 import { LIVE_LOAD_MAX } from "./commands.ts";
 
 /** What to start. It is plain JSON, because `up` passes it to the host process. */
-export interface HostPlan extends ApplicationChoice, SignaturesChoice, FinalityChoice, RevisionChoice, ClustersChoice {
+export interface HostPlan extends ApplicationChoice, SignaturesChoice, FinalityChoice, RevisionChoice, ClustersChoice, PlannedTraffic {
   readonly name: string;
   /** Undefined for the default port, or a nearby one if that is taken. */
   readonly port: number | undefined;
@@ -24,7 +25,6 @@ export interface HostPlan extends ApplicationChoice, SignaturesChoice, FinalityC
   readonly load: number;
   readonly runtime: RuntimeChoice;
   readonly receipts: boolean;
-  readonly modulePlans: readonly ModulePlan[];
   readonly moduleName: string | undefined;
   readonly parameters: GivenParameters | undefined;
 }
@@ -58,6 +58,7 @@ export const UP_OPTIONS = {
     about: "what executes; null only orders opaque bytes, and FILE is your own application (ledger)",
   },
   ...MODULE_OPTION,
+  ...WORKLOAD_OPTION,
   ...RECEIPTS_OPTIONS,
   ...SIGNATURES_OPTION,
   ...FINALITY_OPTION,
@@ -73,11 +74,11 @@ export function hostPlanOf(values: OptionValues<typeof UP_OPTIONS>, modules: rea
   // Each further cluster takes the next port.
   const portMax = 65_536 - (clusters.clusters ?? 1);
   const network = { application: choice.application, kept: undefined, staysUp: true, ...clusters } as const;
-  const modulePlans = planModules(modules, values, network);
+  const traffic = planTraffic(modules, values, network);
   const builders = integerOf(values.builders, { name: "--builders", min: 0, max: BUILDERS_MAX, fallback: 0 });
   if (builders > 0 && choice.application === "null")
     throw usageFailure("--builders needs --application ledger: the null application has no bonds to bid with");
-  const isPlain = modulePlans.length === 0 && values.module === undefined && choice.applicationFile === undefined;
+  const isPlain = traffic.modulePlans.length === 0 && values.module === undefined && choice.applicationFile === undefined;
   return {
     ...choice,
     ...clusters,
@@ -91,7 +92,7 @@ export function hostPlanOf(values: OptionValues<typeof UP_OPTIONS>, modules: rea
     ...signaturesOf(values),
     ...finalityChoiceOf(values),
     ...revisionChoiceOf(values),
-    modulePlans,
+    ...traffic,
     moduleName: activatedOf(modules, { moduleName: values.module, application: choice.application }).at(-1)?.name,
     parameters: givenParametersOf(values, choice),
   };

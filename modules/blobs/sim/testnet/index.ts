@@ -2,7 +2,9 @@
 
 import { usageFailure } from "../../../../node/command/failure.ts";
 import { integerOf } from "../../../../node/command/options.ts";
+import { findErasureCode, INSTALL_CODE } from "../../../../node/machine/erasure_code.ts";
 import type { ModuleTestnet } from "../../../../testnet/module_testnet.ts";
+import { VALIDATORS_MIN } from "../../../../types/blobs/layout.ts";
 
 export interface BlobSettings {
   readonly mibPerSecond: number;
@@ -12,12 +14,19 @@ const [MIB_MAX, SENDERS] = [64, 4];
 
 export const testnet: ModuleTestnet<BlobSettings> = {
   options: {
-    blobs: { type: "string", value: "MIB", about: `blobs of 1 MiB a second, up to ${MIB_MAX}; needs @typeberry/native (0)` },
+    blobs: {
+      type: "string",
+      value: "MIB",
+      about: `blobs of 1 MiB a second, up to ${MIB_MAX}, or a fraction such as 0.1; needs @typeberry/native (0)`,
+    },
   },
   help: { example: "sealstone testnet --blobs 3 --duration 30  # data availability" },
   parameters: { feePerKib: 1n, certifyMs: 60_000, keepMs: 86_400_000 },
   plan(values, { application }) {
-    const mibPerSecond = integerOf(values.blobs as string | undefined, { name: "--blobs", min: 0, max: MIB_MAX, fallback: 0 });
+    const text = values.blobs as string | undefined;
+    const mibPerSecond = /^0\.\d+$/.test(text ?? "")
+      ? Number(text)
+      : integerOf(text, { name: "--blobs", min: 0, max: MIB_MAX, fallback: 0 });
     if (mibPerSecond === 0) return undefined;
     if (application === "null") throw usageFailure("--blobs needs --application ledger: the null application has no modules");
     if (values["no-receipts"] === true)
@@ -25,5 +34,10 @@ export const testnet: ModuleTestnet<BlobSettings> = {
     const traffic = `${mibPerSecond} MiB of blobs a second`;
     return { settings: { mibPerSecond }, accounts: SENDERS, extraAssets: 0, activates: true, offOption: "--blobs 0", traffic };
   },
+  workload({ validators }) {
+    if (Number(validators) < VALIDATORS_MIN) return { leftOut: `needs ${VALIDATORS_MIN} validators` };
+    return findErasureCode() === undefined ? { leftOut: `needs ${INSTALL_CODE}` } : { options: { blobs: "0.02" } };
+  },
+  isIndependent: true,
   start: async (settings, context) => (await import("./run.ts")).startBlobs(settings, context),
 };

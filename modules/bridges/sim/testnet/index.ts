@@ -53,6 +53,8 @@ export const testnet: Omit<ModuleTestnet<BridgeSettings>, "start"> = {
       traffic: settings.packets === 0 ? "a relayer" : `a relayer, and ${settings.packets} bridged payments a second`,
     };
   },
+  workload: (_, { clusters }) =>
+    clusters === undefined ? { leftOut: "a bridge needs a second chain; add --clusters 2" } : { options: { packets: "1" } },
   startAcross: async (settings, contexts) => (await import("./run.ts")).startBridges(settings, contexts),
   service: {
     name: "relayer",

@@ -34,5 +34,7 @@ export const testnet: ModuleTestnet<ChannelSettings> = {
     const needs = { accounts: OTHER_ACCOUNTS + clients, extraAssets: 2, activates: true, offOption: "--channels 0" };
     return { settings: { updates, staleClose }, ...needs, traffic };
   },
+  workload: () => ({ options: { channels: "1" } }),
+  isIndependent: true,
   start: async (settings, context) => (await import("./run.ts")).startChannels(settings, context),
 };

@@ -29,6 +29,7 @@ export const testnet = withLoadSeries<FeeSettings>({
   help: { example: "sealstone testnet --fee-target 200 --flood --duration 45    # rising fees bring spam down to the target" },
   parameters: parametersFrom(TESTNET_PARAMETERS),
   plan,
+  workload: () => ({ options: { "fee-target": "1000" } }),
   start: async (settings, context) => (await import("./run.ts")).startFees(settings, context),
 });
 

@@ -5,6 +5,7 @@ import { createEd25519Signer } from "../../../../crypto/ed25519_sodium.ts";
 import { chainIdOf } from "../../../../crypto/hashes.ts";
 import { loadSealingSuite } from "../../../../node/machine/sealing_suite.ts";
 import type { ModuleContext } from "../../../../testnet/module_testnet.ts";
+import { lightPauseMs } from "../../../../testnet/modules/light_pace.ts";
 import { offerOf } from "../../../../testnet/offers.ts";
 import { FEE_ASSET } from "../../../../testnet/parameters.ts";
 import type { FundedAccount } from "../../../../testnet/transactions.ts";
@@ -40,6 +41,7 @@ export async function openProbes(context: ModuleContext): Promise<Probes> {
   const { genesis } = files;
   const chainId = chainIdOf(genesis);
   await openMarkets({ files, markets: 1, makers: accounts, takers: [], targets, suite: await loadSealingSuite() });
+  const pauseMs = (): number => (context.isLight === true ? lightPauseMs(3 * PAUSE_MS) : PAUSE_MS * (0.5 + Math.random()));
   let executed = 0;
 
   function proberOf({ account: id, seed }: FundedAccount, index: number) {
@@ -89,7 +91,7 @@ export async function openProbes(context: ModuleContext): Promise<Probes> {
     async run(isOver) {
       const results: (number | "failed" | "idle")[] = [];
       const repeat = async (probe: (typeof probers)[number]): Promise<void> => {
-        for (; !isOver(); await pause(PAUSE_MS * (0.5 + Math.random()))) results.push(await probe());
+        for (; !isOver(); await pause(pauseMs())) results.push(await probe());
       };
       await Promise.all(probers.map(repeat));
       const failed = results.filter((each) => each === "failed").length;

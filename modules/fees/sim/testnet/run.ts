@@ -29,6 +29,7 @@ interface Sample {
 }
 
 const SAMPLE_MS = 250;
+const LIGHT_SAMPLE_MS = 3_000;
 const CALM_MS = 3_000;
 const REQUEST_DEADLINE_MS = 5_000;
 const EXECUTED = /^sealstone_transactions_total (\d+)$/m;
@@ -42,7 +43,7 @@ export async function startFees({ target }: FeeSettings, context: ModuleContext)
   const samples: Sample[] = [];
   let isOver = !context.isMeasured;
   async function keepSampling(): Promise<void> {
-    for (; !isOver; await pause(SAMPLE_MS)) samples.push(...(await sampleOf(context)));
+    for (; !isOver; await pause(context.isLight === true ? LIGHT_SAMPLE_MS : SAMPLE_MS)) samples.push(...(await sampleOf(context)));
   }
   const running = Promise.allSettled([probes?.run(() => isOver) ?? NO_TIMINGS, keepSampling()]);
   return {

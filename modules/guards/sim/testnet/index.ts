@@ -30,5 +30,6 @@ export const testnet: ModuleTestnet<GuardSettings> = {
     const traffic = `${settings.runaway} runaway bots and ${settings.wash} wash-trading pairs`;
     return { settings, accounts, extraAssets: 0, activates: true, offOption: "--runaway 0 --wash 0", traffic };
   },
+  workload: () => ({ options: { runaway: "1", wash: "1" } }),
   start: async (settings, context) => (await import("./run.ts")).startGuards(settings, context),
 };

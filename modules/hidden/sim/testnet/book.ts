@@ -44,13 +44,16 @@ const BASE = baseAssetOf(1);
 const POOL_TERMS = { lots: 100, feePpm: 500 } as const;
 const ORDER_LOTS_MAX = 200;
 const DEPOSITS = { size: "200000", cash: "2000000" } as const;
+/** The proofs of one order cost four validators and its sender about two seconds of a core. */
+const LIGHT_COLLECT_MS = 120_000;
 const DELAYS_KEPT_MAX = 10_000;
 
 export async function startBook(traffic: Traffic, accounts: readonly FundedAccount[]): Promise<Part> {
   const [maker, ...traders] = accounts.map(traffic.userOf);
   assert(maker !== undefined, "the plan asks for a maker");
   // One thread makes all proofs, and the chain verifies about two a second (HO9).
-  const collectMs = Math.max(2_000 + 800 * traders.length, traffic.context.isMeasured ? 0 : COLLECT_MS.default);
+  const { isLight, isMeasured } = traffic.context;
+  const collectMs = Math.max(2_000 + 800 * traders.length, isLight === true ? LIGHT_COLLECT_MS : isMeasured ? 0 : COLLECT_MS.default);
   const pool = await openPool(traffic, { market: await quotedMarket(traffic, maker), ...POOL_TERMS, collectMs });
   await Promise.all(traders.map((trader) => fund(traffic, pool, trader)));
   const book: Book = { traffic, pool, traders, totals: { auctions: 0, void: 0, lots: 0, sums: 0, compared: 0, equal: 0 }, settleMs: [] };

@@ -75,5 +75,6 @@ export const testnet: ModuleTestnet<HiddenSettings> = {
       ].join(", "),
     };
   },
+  workload: () => ({ options: { "hidden-orders": `${AUCTION_ORDERS_MIN}` } }),
   start: async (settings, context) => (await import("./run.ts")).startHidden(settings, context),
 };

@@ -29,5 +29,6 @@ export const testnet: ModuleTestnet<LendingSettings> = {
     const settings = { lenders, asset: FEE_ASSET + extraAssets };
     return { settings, accounts: 2 * lenders + 1, extraAssets, activates: true, offOption: "--lenders 0", traffic };
   },
+  workload: () => ({ options: { lenders: "1" } }),
   start: async (settings, context) => (await import("./run.ts")).startLending(settings, context),
 };

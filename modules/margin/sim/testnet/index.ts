@@ -23,5 +23,6 @@ export const testnet: ModuleTestnet<PerpSettings> = {
     const traffic = `${accounts} traders on ${perps} perpetual${perps === 1 ? "" : "s"}`;
     return { settings: { perps }, accounts, extraAssets: 0, activates: true, offOption: "--perps 0", traffic };
   },
+  workload: () => ({ options: { perps: "1" } }),
   start: async (settings, context) => (await import("./run.ts")).startPerps(settings, context),
 };

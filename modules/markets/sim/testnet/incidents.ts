@@ -18,9 +18,12 @@ const UNDER_WAY_MAX = 16_384;
 /** `traders` are the accounts that must not be shut out. With `hasAuctions` every trade is one of an auction. */
 export function createIncidents({
   traders,
+  markets,
   hasAuctions,
 }: {
   readonly traders: readonly string[];
+  /** The traffic's markets are those from 1 to this number. Later ones belong to other modules. */
+  readonly markets: number;
   readonly hasAuctions: boolean;
 }): Incidents {
   const honest: ReadonlySet<string | undefined> = new Set(traders);
@@ -40,8 +43,8 @@ export function createIncidents({
         lastTradeHeights.set(event.market, event.height);
         auctions += 1;
       }
-      // The testnet's venue never sets this state.
-      if (event.type === "market" && event.state === "cancelsOnly") halted.add(event.market);
+      // The testnet's venue never sets this state, but a series gets it when it expires.
+      if (event.type === "market" && event.market <= markets && event.state === "cancelsOnly") halted.add(event.market);
     },
     summary: () => ({ shutOut, auctions, halted: halted.size }),
   };

@@ -9,6 +9,7 @@ export const testnet: ModuleTestnet<MarketSettings> = {
     example: "sealstone testnet --markets 2 --duration 30                 # makers and takers trade for real",
   },
   plan: planMarkets,
+  workload: () => ({ options: { markets: "2", makers: "1", takers: "2" } }),
   start: async (settings, context) => (await import("./run.ts")).startMarkets(settings, context),
   plantBug: async (market) => (await import("./planted_bug.ts")).plantBug(market),
 };

@@ -25,7 +25,7 @@ export async function startMarkets(settings: MarketSettings, context: ModuleCont
   const options = { files, markets, quotes, auctionMs, makers, takers, duster, targets, finalHeight, key, suite };
   await openMarkets(options);
   say(`${markets} markets are open; ${makers.length} makers and ${takers.length} takers trade`);
-  const traffic = createMarketTraffic(options);
+  const traffic = createMarketTraffic({ ...options, isLight: context.isLight === true && quotes === 0 });
   traffic.start();
   if (context.isMeasured) traffic.count();
   // Users may trade with any account of the testnet, so the check covers all of them.

@@ -21,6 +21,7 @@ import { createEd25519Signer } from "../../../../crypto/ed25519_sodium.ts";
 import { chainIdOf } from "../../../../crypto/hashes.ts";
 import { CommandFailure } from "../../../../node/command/failure.ts";
 import type { LoadTarget } from "../../../../testnet/load.ts";
+import { lightPauseMs } from "../../../../testnet/modules/light_pace.ts";
 import { type NetworkFiles, operatorOf } from "../../../../testnet/network_files.ts";
 import { offerOf } from "../../../../testnet/offers.ts";
 import { FEE_ASSET } from "../../../../testnet/parameters.ts";
@@ -57,6 +58,8 @@ export interface MarketTrafficOptions {
   /** The trader of `--dust`. */
   readonly duster?: FundedAccount | undefined;
   readonly auctionMs?: number | undefined;
+  /** TN38 */
+  readonly isLight?: boolean | undefined;
   readonly targets: () => readonly LoadTarget[];
   readonly finalHeight: () => number;
   readonly key: SealingKey;
@@ -127,7 +130,7 @@ export function createMarketTraffic(options: MarketTrafficOptions): MarketTraffi
   const chainId = chainIdOf(files.genesis);
   const tally = createMarketTally();
   const honest = [...makers, ...takers].map(({ account }) => account);
-  const incidents = createIncidents({ traders: honest, hasAuctions: options.auctionMs !== undefined });
+  const incidents = createIncidents({ traders: honest, markets, hasAuctions: options.auctionMs !== undefined });
   const pace = quotePaceOf(options);
   const walks = Array.from({ length: markets }, () => createRandomWalk(FIRST_PRICE));
   const prices = walks.map(() => FIRST_PRICE);
@@ -139,7 +142,7 @@ export function createMarketTraffic(options: MarketTrafficOptions): MarketTraffi
     for (let dueMs = runningMs(); !ending.signal.aborted; ) {
       await act();
       dueMs = Math.max(dueMs + intervalMs * (0.5 + Math.random()), runningMs() - LATE_MS_MAX);
-      await pause(Math.max(0, dueMs - runningMs()), ending.signal);
+      await pause(options.isLight === true ? lightPauseMs(intervalMs) : Math.max(0, dueMs - runningMs()), ending.signal);
     }
   }
 
@@ -230,6 +233,7 @@ export function createMarketTraffic(options: MarketTrafficOptions): MarketTraffi
   async function listen(baseUrl: string, from: Height): Promise<void> {
     const events = followEvents({ baseUrl, from, types: ["fill", "receipt", "gone", "market"], signal: ending.signal });
     for await (const event of events) {
+      if (event.type === "fill" && event.market > markets) continue;
       tally.noteEvent(event, runningMs());
       incidents.noteEvent(event);
     }

@@ -39,5 +39,7 @@ export const testnet: ModuleTestnet<NamespaceSettings> = {
     const traffic = `${entries} entries a second in ${count} namespaces`;
     return { settings: { count, entries }, accounts: WRITERS, extraAssets: 0, activates: true, offOption: "--namespaces 0", traffic };
   },
+  workload: () => ({ options: { namespaces: "1", entries: "2" } }),
+  isIndependent: true,
   start: async (settings, context) => (await import("./run.ts")).startNamespaces(settings, context),
 };

@@ -58,7 +58,7 @@ export async function startNamespaces({ count, entries }: NamespaceSettings, con
   }
   const span = { fromMs: Date.now(), untilMs: Number.POSITIVE_INFINITY };
   for (const writer of writers) startWriter(run, writer, entries / writers.length);
-  context.say(`${writers.length} writers append ${entries} entries a second to ${count} namespaces`);
+  context.say(`${writers.length} writers append ${entries} entries a second to ${count} namespace${count === 1 ? "" : "s"}`);
   return {
     openTransactions: () => senders.executed,
     stop() {

@@ -23,5 +23,6 @@ export const testnet: ModuleTestnet<SeriesSettings> = {
     const traffic = `2 traders and a vault on ${series} options and futures`;
     return { settings: { series }, accounts: ACCOUNTS, extraAssets: 0, activates: true, offOption: "--options 0", traffic };
   },
+  workload: () => ({ options: { options: "5" } }),
   start: async (settings, context) => (await import("./run.ts")).startSeries(settings, context),
 };

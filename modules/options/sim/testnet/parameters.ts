@@ -19,7 +19,7 @@ export const VAULT_UNITS = 200_000;
 export const QUOTE_UNITS = 100_000;
 /** Fewer than the positions that an account may have (X30). */
 export const QUOTED_SERIES_MAX = 41;
-/** From the listing of the vault's put to its expiry, in a measured run and on a testnet that stays up. */
+/** From the listing of the vault's put to its expiry, in a measured run and in light traffic or on a testnet that stays up. */
 export const ROUND_MS = { measured: 11_000, other: 300_000 } as const;
 /** 60 % at the money, and more for puts than for calls. */
 export const VOLATILITIES = SURFACE_POINTS.map((point) => Math.round(600_000 - 15_000 * point + 15_000 * point * point));

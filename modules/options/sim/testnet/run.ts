@@ -51,9 +51,10 @@ export async function startSeries(settings: SeriesSettings, context: ModuleConte
   ]);
   const vault = await openVault(senders, manager, perpetual);
   const underlying = { perpetual, tickValue, ticks: () => (feed.price() * 10 ** feed.decimals) / tick };
-  senders.own(runReporters(senders, venue, feeds));
+  senders.own(runReporters(senders, venue, { ...feeds, isLight: context.isLight }));
   startTraders(senders, { maker, taker }, underlying);
-  startVault(senders, { venue, manager, buyer: taker, vault, roundMs: ROUND_MS[context.isMeasured ? "measured" : "other"] }, underlying);
+  const roundMs = ROUND_MS[context.isMeasured && context.isLight !== true ? "measured" : "other"];
+  startVault(senders, { venue, manager, buyer: taker, vault, roundMs }, underlying);
   try {
     await untilQuoted(venue, context);
   } catch (error) {

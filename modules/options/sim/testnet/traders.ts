@@ -4,11 +4,13 @@ import { placeOrder, quoteLayer } from "../../../../client/market_operations.ts"
 import type { Client } from "../../../../client/modules/client.ts";
 import type { ModuleClient } from "../../../../client/modules/interface.ts";
 import type { Output } from "../../../../client/options/views.ts";
+import { lightPauseMs } from "../../../../testnet/modules/light_pace.ts";
 import { price } from "../../../../types/options/black.ts";
 import { encodeStrikes, encodeSurfaces, REPORT_SURFACES_MAX, VAULT_BATCH_MS_MIN } from "../../../../types/options/series.ts";
 import { volatilityPpmAt, yearsUntil } from "../../../../types/options/surface.ts";
 import { UNIT } from "../../../markets/sim/testnet/parameters.ts";
 import { untilPhase } from "../../../oracles/commands/reporting.ts";
+import { pause } from "../../../oracles/node/reporter/source.ts";
 import type { FeedsRun, RunningFeed } from "../../../oracles/sim/testnet/run.ts";
 import type { Senders } from "../../../oracles/sim/testnet/senders.ts";
 import { options } from "../../api.ts";
@@ -31,10 +33,14 @@ const SPREAD = { premium: 0.02, underlying: 0.0003 } as const;
 const carryUntil = (expiryMs: number): number => 1 + CARRY * yearsUntil(expiryMs, Date.now());
 
 /** In place of `sealstone reporter` (X106). They report every expiry, also those that a user lists. The liars double the volatilities. */
-export async function runReporters(senders: Senders, reader: Trader, { feeds, reporters, lying }: FeedsRun): Promise<void> {
+export async function runReporters(
+  senders: Senders,
+  reader: Trader,
+  { feeds, reporters, lying, isLight }: FeedsRun & { readonly isLight: boolean | undefined },
+): Promise<void> {
   const signal = AbortSignal.any([senders.signal]);
   let listed: Output<"expiries">["expiries"] = [];
-  for (; !signal.aborted; await untilPhase(signal)) {
+  for (; !signal.aborted; await (isLight === true ? pause(lightPauseMs(0), signal) : untilPhase(signal))) {
     const wanted = new Map(listed.filter(({ expiryMs }) => expiryMs > Date.now()).map((each) => [`${each.feed} ${each.expiryMs}`, each]));
     const forwardOf = ({ price, decimals }: RunningFeed, expiryMs: number) => Math.ceil(price() * 10 ** decimals * carryUntil(expiryMs));
     for (const [index, client] of reporters.entries()) {
@@ -61,11 +67,13 @@ export function startTraders(
   underlying: Underlying,
 ): void {
   let quoted: readonly Series[] = [];
-  senders.repeat(5_000, async () => {
+  const readSeries = async (): Promise<void> => {
     const read = await maker.options.chain({ perpetual: underlying.perpetual, expiryMs: 0 }, { signal: senders.signal });
     if (read.ok) quoted = (read.value?.series ?? []).filter(({ batchMs }) => batchMs === 0).slice(0, QUOTED_SERIES_MAX);
-  });
+  };
+  senders.repeat(5_000, readSeries);
   senders.repeat(800, async () => {
+    if (quoted.length === 0) await readSeries();
     const quotes = quoted.map((each) =>
       quoteLayer({ market: each.market, layer: 0, ...quoteOf(each, underlying), number: 1_000 * Date.now() }),
     );

@@ -8,5 +8,6 @@ export const testnet: ModuleTestnet<FeedSettings> = {
   help: { example: "sealstone testnet --feeds 16 --lying 2 --duration 30        # price feeds, with reporters that lie" },
   parameters: { reporters: new Uint8Array(0), feeds: "" },
   plan: planFeeds,
+  workload: ({ perps }) => ({ options: { feeds: `${Math.max(1, Number(perps) || 0)}` } }),
   start: async (settings, context) => (await import("./run.ts")).startFeeds(settings, context),
 };

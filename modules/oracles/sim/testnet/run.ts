@@ -39,7 +39,8 @@ export interface FeedsRun extends ModuleRun {
   release(): void;
 }
 
-/** Only a measured run with perpetuals needs frequent jumps. On a testnet that stays up, they would keep users from trading. */
+/** Only a measured run with perpetuals needs frequent jumps. On a testnet that stays up, they would keep users from trading.
+ *  Light traffic is too slow to follow them. */
 const CALM_SECONDS = { liquidating: 3, other: 120 } as const;
 const FIRST_INDEX_MS_MAX = 30_000;
 const POLL_MS = 200;
@@ -124,9 +125,10 @@ async function summarize(
   };
 }
 
-async function pathsOf({ feeds, replay, holds }: FeedSettings, { isMeasured }: ModuleContext): Promise<readonly PricePath[]> {
+async function pathsOf({ feeds, replay, holds }: FeedSettings, { isMeasured, isLight }: ModuleContext): Promise<readonly PricePath[]> {
   if (replay !== undefined) return replayedFeeds(await readPriceFile(replay.file), replay, feeds);
-  return walkingFeeds({ feeds, calmSeconds: isMeasured && holds > 0 ? CALM_SECONDS.liquidating : CALM_SECONDS.other, random: Math.random });
+  const isLiquidating = isMeasured && holds > 0 && isLight !== true;
+  return walkingFeeds({ feeds, calmSeconds: isLiquidating ? CALM_SECONDS.liquidating : CALM_SECONDS.other, random: Math.random });
 }
 
 /** The liars agree on a side, which changes every ten seconds. */

@@ -6,7 +6,8 @@ import type { EventMethod, EventPage, ReadResult, Receipt } from "../../../../cl
 import type { ClientOptions } from "../../../../client/modules/session.ts";
 import { createEd25519Signer } from "../../../../crypto/ed25519_sodium.ts";
 import { CommandFailure } from "../../../../node/command/failure.ts";
-import type { RunningChain } from "../../../../testnet/module_testnet.ts";
+import type { ModuleContext } from "../../../../testnet/module_testnet.ts";
+import { lightPauseMs } from "../../../../testnet/modules/light_pace.ts";
 import { retryAfterStandstill } from "../../../../testnet/running_time.ts";
 import type { FundedAccount } from "../../../../testnet/transactions.ts";
 import type { Fields } from "../../../../types/modules/declaration.ts";
@@ -36,7 +37,7 @@ const RESULT_MS_MAX = 5_000;
 const OPEN = { urgent: true, prove: false } as const;
 
 /** `bls` speeds up proofs. */
-export function createSenders({ targets }: Pick<RunningChain, "targets">, bls?: ClientOptions["bls"]): Senders {
+export function createSenders({ targets, isLight }: Pick<ModuleContext, "targets" | "isLight">, bls?: ClientOptions["bls"]): Senders {
   const ending = new AbortController();
   const { signal } = ending;
   const running = new Set<Promise<unknown>>();
@@ -61,7 +62,8 @@ export function createSenders({ targets }: Pick<RunningChain, "targets">, bls?: 
 
   async function repeat(everyMs: number, act: () => Promise<unknown>): Promise<void> {
     const own = AbortSignal.any([signal]);
-    for (; !own.aborted; await pause(everyMs * (0.75 + Math.random() / 2), own)) await act();
+    const pauseMs = (): number => (isLight === true ? lightPauseMs(everyMs) : everyMs * (0.75 + Math.random() / 2));
+    for (; !own.aborted; await pause(pauseMs(), own)) await act();
   }
 
   return {

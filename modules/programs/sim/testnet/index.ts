@@ -38,5 +38,7 @@ export const testnet: ModuleTestnet<ProgramSettings> = {
       traffic,
     };
   },
+  workload: () => ({ options: { programs: "2" } }),
+  isIndependent: true,
   start: async (settings, context) => (await import("./run.ts")).startPrograms(settings, context),
 };

@@ -41,5 +41,7 @@ export const testnet: ModuleTestnet<DormantSettings> = {
       traffic,
     };
   },
+  workload: () => ({ options: { dormant: "2000" } }),
+  isIndependent: true,
   start: async (settings, context) => (await import("./run.ts")).startDormant(settings, context),
 };

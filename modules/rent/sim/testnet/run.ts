@@ -40,6 +40,8 @@ const AMOUNT = 100_000n;
 const OPENINGS_PER_TRANSACTION = 500;
 const OWNERS_MAX = 1_000;
 const RETURNING_AT_ONCE = 2;
+/** In light traffic, 200 owners last an hour. */
+const RETURN_MS = { light: 7_500, other: 250 } as const;
 /** The slots of a revival and of the payment. */
 const SLOTS_TO_RETURN = 8;
 const CHECKED_MAX = 32;
@@ -60,9 +62,10 @@ export async function startDormant({ dormant }: DormantSettings, context: Module
   const run: Dormant = { senders, keeper, sleeping: new Set(ids), owners, returned: [] };
   const lapseMs = LEASE_DAYS * (await statusOf(keeper)).dayMs;
   context.say(`${dormant} accounts lapse in ${Math.ceil(lapseMs / 1_000)} s`);
-  if (context.isMeasured && lapseMs <= LEASE_DAYS * 1_000) await context.pause(lapseMs);
+  if (context.isMeasured && context.isLight !== true && lapseMs <= LEASE_DAYS * 1_000) await context.pause(lapseMs);
   keep(run);
-  for (let count = 0; count < RETURNING_AT_ONCE; count++) senders.repeat(250, () => comeBack(run).catch(unlessUnanswered));
+  const returnMs = RETURN_MS[context.isLight === true ? "light" : "other"];
+  for (let count = 0; count < RETURNING_AT_ONCE; count++) senders.repeat(returnMs, () => comeBack(run).catch(unlessUnanswered));
   let sent = 0;
   return {
     openTransactions: () => senders.executed + sent,

@@ -35,5 +35,7 @@ export const testnet: ModuleTestnet<RollupSettings> = {
       traffic: `${calls} calls a second in a rollup`,
     };
   },
+  workload: () => ({ options: { rollup: "1" } }),
+  isIndependent: true,
   start: async (settings, context) => (await import("./run.ts")).startRollup(settings, context),
 };

@@ -47,13 +47,15 @@ export interface RollupRunSummary {
 
 const KILL_EVERY_MS = 5_000;
 const DRAIN_MS_MAX = 20_000;
-const EXITS_MS_MAX = 90_000;
+/** The sequencer and the verifier each read the chain 100 times in a period. */
+const LIGHT_PERIOD_MS = 20_000;
+const EXITS_MS_MAX = 180_000;
 
 export async function startRollup(settings: RollupSettings, context: ModuleContext): Promise<ModuleRun> {
   const [operator, watcher, , ...funded] = context.accounts as [FundedAccount, FundedAccount, FundedAccount, ...FundedAccount[]];
   const [senders, asset] = [createSenders(context), context.files.genesis.assets[1]?.asset ?? 0];
   const fuelPerSecond = Math.max(ROLLUP_DEFAULTS.fuelPerSecond, 4 * FUEL * settings.calls);
-  const terms = { ...TIMES, code: exampleCode("vault"), fuelPerSecond };
+  const terms = { ...TIMES, ...(context.isLight === true && { periodMs: LIGHT_PERIOD_MS }), code: exampleCode("vault"), fuelPerSecond };
   const { rollup } = await senders.clientOf(operator).use(extension).rollup.create(terms, { sealed: false, prove: false });
   const deposit = { rollup, asset, amount: DEPOSIT, fuel: FUEL, method: "deposit", input: new Uint8Array() };
   const depositors = funded.map((account) => senders.clientOf(account).use(rollups));

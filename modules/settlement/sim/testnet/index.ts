@@ -35,5 +35,6 @@ export const testnet: ModuleTestnet<SettlementSettings> = {
     const traffic = `${accounts} dealers with ${settings.offers} offers a second, and ${settings.dividends} dividends`;
     return { settings, accounts, extraAssets: 2, activates: true, offOption: `${flag} 0`, traffic };
   },
+  workload: () => ({ options: { offers: "1", dividends: "10000" } }),
   start: async (settings, context) => (await import("./run.ts")).startSettlement(settings, context),
 };

@@ -28,6 +28,7 @@ type Pair = Readonly<Record<"maker" | "taker", Dealer>>;
 const LEGS = { giveAsset: FEE_ASSET + 1, giveAmount: 1_000_000n, wantAsset: FEE_ASSET + 2, wantAmount: 2_500_000n };
 const DIVIDEND = { asset: LEGS.giveAsset, payAsset: FEE_ASSET, amount: 10_000n * BigInt(UNIT), isPartial: true };
 const [VALID_MS, NOTICE_MS, EVERY_MS] = [10_000, 4_000, 150];
+const LIGHT_DIVIDEND_MS = 6_000;
 const BATCH_MAX = 60;
 
 export async function startSettlement({ offers, dividends }: SettlementSettings, context: ModuleContext): Promise<ModuleRun> {
@@ -45,7 +46,7 @@ export async function startSettlement({ offers, dividends }: SettlementSettings,
   const span = { fromMs: Date.now(), untilMs: Infinity };
   for (const pair of offers > 0 ? pairs : []) startPair(senders, pair, offers / pairs.length);
   let announced = 0;
-  senders.repeat(2 * EVERY_MS, async () => {
+  senders.repeat(context.isLight === true ? LIGHT_DIVIDEND_MS : 2 * EVERY_MS, async () => {
     const pending = announced < dividends ? await issuer.settlement.dividends.get({ asset: DIVIDEND.asset }) : undefined;
     if (pending?.ok !== true || pending.value !== undefined) return;
     const receipt = await senders.send(issuer, [issuer.settlement.operations.dividend({ ...DIVIDEND, recordMs: Date.now() + NOTICE_MS })]);

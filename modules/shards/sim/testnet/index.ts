@@ -62,5 +62,6 @@ export const testnet: ModuleTestnet<ShardsSettings> = {
       shardWorkers,
     };
   },
+  workload: () => ({ leftOut: "no market may leave the hub of a chain with guards; run --shards 2 alone" }),
   start: async (settings, context) => (await import("./run.ts")).startShards(settings, context),
 };

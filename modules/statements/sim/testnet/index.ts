@@ -31,5 +31,7 @@ export const testnet: ModuleTestnet<ReconcileSettings> = {
     const traffic = `${count} payments of a watched account`;
     return { settings: { count, breaks }, accounts: 3, extraAssets: 0, activates: true, offOption: "no --reconcile", traffic };
   },
+  workload: () => ({ options: { reconcile: true, "book-entries": "2000" } }),
+  isIndependent: true,
   start: async (settings, context) => (await import("./run.ts")).startPayments(settings, context),
 };

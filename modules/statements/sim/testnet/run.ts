@@ -1,21 +1,30 @@
 /** BR24 Makes the payments of a watched account on a testnet, and at the end compares them with an outside book that has planted breaks. */
 
+import { randomBytes } from "node:crypto";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type Client, createClient } from "../../../../client/modules/client.ts";
+import { openAccount, transfer } from "../../../../client/operations.ts";
 import { statements } from "../../../../client/statements/index.ts";
 import { CommandFailure, messageOf } from "../../../../node/command/failure.ts";
 import { loadBlsSuite } from "../../../../node/machine/bls_suite.ts";
 import type { ModuleContext, ModuleReport, ModuleRun } from "../../../../testnet/module_testnet.ts";
+import { lightPauseMs } from "../../../../testnet/modules/light_pace.ts";
+import { deriveAccounts } from "../../../../testnet/network_files.ts";
+import { FEE_ASSET, PREFUNDED_AMOUNT } from "../../../../testnet/parameters.ts";
 import type { FundedAccount } from "../../../../testnet/transactions.ts";
-import { createSenders } from "../../../oracles/sim/testnet/senders.ts";
+import { pause } from "../../../oracles/node/reporter/source.ts";
+import { createSenders, type Senders } from "../../../oracles/sim/testnet/senders.ts";
 import { statements as api } from "../../api.ts";
 import { reconcile } from "../../commands/agent/agent.ts";
 import { batchesOf, coverageOf, csvOf, type PlantedBooks, plantBreaks, tally } from "../planted_breaks.ts";
 import type { ReconcileSettings } from "./index.ts";
 
 const BATCH = 250;
+const OWNER_FUNDS = PREFUNDED_AMOUNT / 100n;
+/** 2,000 payments last an hour. A measured run makes those that are left at its end. */
+const LIGHT = { batch: 5, everyMs: 2_000 } as const;
 
 const orFail = <Value>(call: Promise<Value>): Promise<Value> =>
   call.catch((cause: unknown) =>
@@ -25,7 +34,8 @@ const orFail = <Value>(call: Promise<Value>): Promise<Value> =>
 export async function startPayments({ count, breaks }: ReconcileSettings, context: ModuleContext): Promise<ModuleRun> {
   const { suite: bls } = await loadBlsSuite();
   const senders = createSenders(context, bls);
-  const [owner, first, second] = context.accounts as readonly [FundedAccount, FundedAccount, FundedAccount];
+  const [funded, first, second] = context.accounts as readonly [FundedAccount, FundedAccount, FundedAccount];
+  const owner = context.isLight === true || context.earlier.has("settlement") ? await openOwner(senders, funded, context) : funded;
   const client = senders.clientOf(owner).use(statements);
   const { asset, decimals = 0 } = await orFail(client.asset());
   const { watch, unwatch } = client.use(api).statements.operations;
@@ -36,10 +46,14 @@ export async function startPayments({ count, breaks }: ReconcileSettings, contex
   const books = plantBreaks({ count, breaks, payees: [first.account, second.account] });
   let [executed, minHeight] = [0, 0];
   async function payAll(): Promise<void> {
-    for (const batch of batchesOf(books.payments, { asset, size: BATCH })) {
+    const [left = []] = batchesOf(books.payments, { asset, size: books.payments.length });
+    while (left.length > 0) {
       if (senders.signal.aborted && !context.isMeasured) return;
+      const isPaced = context.isLight === true && !senders.signal.aborted;
+      const batch = left.splice(0, isPaced ? LIGHT.batch : BATCH);
       minHeight = (await orFail(client.send(batch, { sealed: false, prove: false }))).height;
       executed++;
+      if (isPaced) await pause(lightPauseMs(LIGHT.everyMs), senders.signal);
     }
   }
   senders.own(payAll());
@@ -53,6 +67,17 @@ export async function startPayments({ count, breaks }: ReconcileSettings, contex
       return compareBooks(reader, { account: owner.account, books, timeMs, decimals });
     },
   };
+}
+
+/** An account with the fee asset alone. The funded one also owns shares, whose dividends the outside book would lack. */
+async function openOwner(senders: Senders, funded: FundedAccount, { targets }: ModuleContext): Promise<FundedAccount> {
+  const [owner] = deriveAccounts(randomBytes(32), 1) as [FundedAccount];
+  const [account, asset] = [owner.account, FEE_ASSET];
+  const opening = [openAccount({ account, asset }), transfer({ to: account, asset, amount: OWNER_FUNDS })];
+  const { height: minHeight } = await orFail(senders.clientOf(funded).send(opening, { sealed: false, prove: false }));
+  // The owner may send to any validator.
+  await orFail(Promise.all(targets().map(({ rpc: url }) => createClient({ url }).read((rpc) => rpc.status(), { minHeight }))));
+  return owner;
 }
 
 async function compareBooks(

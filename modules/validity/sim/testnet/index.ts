@@ -4,7 +4,7 @@ import { usageFailure } from "../../../../node/command/failure.ts";
 import { integerOf } from "../../../../node/command/options.ts";
 import type { ModuleTestnet } from "../../../../testnet/module_testnet.ts";
 import { SHAPES, type ShapeName } from "../../../../types/validity/shapes.ts";
-import { requireLibrary } from "../../node/kimchi/library.ts";
+import { findLibrary, INSTALL_O1JS, requireLibrary } from "../../node/kimchi/library.ts";
 
 export interface PrivateSettings {
   /** In each proof. */
@@ -49,5 +49,7 @@ export const testnet: ModuleTestnet<PrivateSettings> = {
       traffic,
     };
   },
+  workload: () => (findLibrary() === undefined ? { leftOut: `needs ${INSTALL_O1JS}` } : { options: { "private-transfers": "4" } }),
+  isIndependent: true,
   start: async (settings, context) => (await import("./run.ts")).startPrivateTransfers(settings, context),
 };

@@ -15,6 +15,7 @@ import { operatorOf } from "../../../../testnet/network_files.ts";
 import { FEE_ASSET } from "../../../../testnet/parameters.ts";
 import type { FundedAccount } from "../../../../testnet/transactions.ts";
 import { SHAPES } from "../../../../types/validity/shapes.ts";
+import { pause } from "../../../oracles/node/reporter/source.ts";
 import { quantileOf, readValue } from "../../../oracles/sim/testnet/senders.ts";
 import { validity } from "../../api.ts";
 import type { PrivateSettings } from "./index.ts";
@@ -54,6 +55,8 @@ const [DEPOSIT, AMOUNT_MAX] = [10n ** 10n, 10 ** 6];
 const [DEADLINE_MS, TIMES_KEPT] = [120_000, 1_000];
 /** Long enough for all owners of a round to hand in their sheets. */
 const GATHER_MS = { small: 500, full: 8_000 };
+/** A proof takes all cores for seconds. */
+const LIGHT_PAUSE_MS = 300_000;
 const { suite: bls } = await loadBlsSuite();
 
 function clientOf({ targets }: ModuleContext, { account: id, seed }: FundedAccount, first = 0) {
@@ -110,17 +113,21 @@ async function enter(client: Owner["client"], rollup: number): Promise<Owner> {
 /** A measured run ends its round, so it has at least one proof. */
 function keepPaying(run: Run, cleanUp: () => Promise<void>): ModuleRun {
   const { context, settings, totals } = run;
-  let [isStopped, isExiting] = [false, false];
+  const stopping = new AbortController();
+  const isStopped = (): boolean => stopping.signal.aborted;
+  let isExiting = false;
   async function pay(): Promise<void> {
-    do await playRound(run);
-    while (!isStopped && !settings.killsOperator);
+    do {
+      await playRound(run);
+      if (context.isLight === true && !settings.killsOperator) await pause(LIGHT_PAUSE_MS, stopping.signal);
+    } while (!isStopped() && !settings.killsOperator);
     isExiting = settings.killsOperator;
     if (isExiting) await killAndExit(run);
   }
   const paying = pay().then(
     () => undefined,
     (error: unknown) => {
-      if (!isStopped) context.say(`the private transfers have stopped: ${messageOf(error)}`);
+      if (!isStopped()) context.say(`the private transfers have stopped: ${messageOf(error)}`);
       return { error };
     },
   );
@@ -128,7 +135,7 @@ function keepPaying(run: Run, cleanUp: () => Promise<void>): ModuleRun {
   return {
     openTransactions: () => totals.transactions,
     async stop() {
-      isStopped = true;
+      stopping.abort();
       const failure = context.isMeasured || isExiting ? await paying : undefined;
       await cleanUp();
       if (failure !== undefined) throw failure.error;

@@ -1,0 +1,48 @@
+/** TN38 A short run of all modules on real validators, of which one is killed. */
+
+import t from "tap";
+import { runTestnet } from "../run_testnet.ts";
+
+t.setTimeout(400_000);
+
+const above0 = (count: unknown): boolean => typeof count === "number" && count > 0;
+
+/** By module: its field in the summary, a figure that its traffic raises, and what its checks must say. */
+const EXPECTED: Readonly<Record<string, readonly [field: string, figure: string, checks: object]>> = {
+  markets: ["markets", "fills", { conserved: true, halted: 0, shutOut: 0 }],
+  oracles: ["oracles", "validShare", { outliers: 0 }],
+  margin: ["margin", "fills", { conserved: true }],
+  options: ["options", "held", {}],
+  lending: ["lending", "interest", { conserved: true }],
+  guards: ["guards", "paused", { falsePauses: 0 }],
+  rent: ["cold", "evicted", { conserved: true }],
+  fees: ["fees", "urgentP50Ms", { pricePeak: 1 }],
+  settlement: ["settlement", "swapped", { halfDone: 0 }],
+  namespaces: ["namespaces", "entries", { complete: true, bundlesSplit: 0 }],
+  statements: ["statements", "proven", { proven: 2_000, outside: 2_000 }],
+  blobs: ["blobs", "rebuilt", { void: 0 }],
+  programs: ["programs", "calls", { conserved: true, failed: 0 }],
+  channels: ["channels", "updates", { conserved: true }],
+  rollups: ["rollup", "calls", { conserved: true }],
+  validity: ["validity", "proofs", { conserved: true }],
+  // Its first auction outlasts the run.
+  hidden: ["hiddenBook", "", { conserved: true, void: 0 }],
+};
+
+t.test("TN38: every module of the workload has traffic, the roots are equal, and no check raises an alarm", async (t) => {
+  const { exitCode, summary, stderr } = await runTestnet(["--workload", "all", "--duration", "30", "--kill-one"]);
+  t.comment(stderr.slice(stderr.lastIndexOf("  final height")));
+  t.equal(exitCode, 0, summary.failure?.message);
+  t.match(summary, { stateRootsEqual: true, restarted: 1, reconciled: { invented: 0 }, memoryBytes: { length: 4 } });
+  const { running = [], leftOut = {} } = summary.workload ?? {};
+  t.strictSame(
+    running,
+    Object.keys(EXPECTED).filter((name) => !/^needs npm install/.test(leftOut[name] ?? "")),
+  );
+  for (const name of running) {
+    const [field = "", figure = "", checks] = EXPECTED[name] ?? [];
+    const found = (summary as unknown as Record<string, Record<string, unknown>>)[field];
+    t.has(found, checks, name);
+    if (figure !== "") t.ok(above0(found?.[figure]), `${name} has ${figure}`);
+  }
+});
