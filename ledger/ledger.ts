@@ -21,6 +21,7 @@ import { createCodeNames } from "../types/transactions/result_codes.ts";
 import { BlockExecutor } from "./block_executor.ts";
 import { hasSystemAccounts } from "./genesis_state.ts";
 import { firstStateOf } from "./inherited_state.ts";
+import type { LedgerState } from "./ledger_state.ts";
 import { LEDGER_LIMITS, type LedgerLimits } from "./limits.ts";
 import type { Inheritance } from "./modules/hooks.ts";
 import type { ModuleState, ModulesReader } from "./modules/interface.ts";
@@ -54,6 +55,8 @@ export interface LedgerOptions {
   readonly proofVerifiers?: ProofVerifiers | undefined;
   /** E16: needed where genesis has an origin. Called once. */
   readonly readInheritance?: (() => Inheritance) | undefined;
+  /** MK51: for tests and the simulator. Called before the first block of each state, and returns what runs after each block. */
+  readonly audit?: ((state: LedgerState, executor: BlockExecutor) => () => void) | undefined;
 }
 
 export interface Ledger extends Application {
@@ -79,6 +82,7 @@ export function createLedgerWithLimits(options: LedgerOptions, limits: LedgerLim
   state.assertConserved();
   let root = toHex<StateRoot>(state.root());
   const reads = createLedgerQueries(() => ({ state, root, meter: executor.terms.meter }), parameters.feeAsset);
+  let audit: (() => void) | undefined;
   const takesSealed = parameters.sealingSuite !== SEALING_SUITES.none;
 
   /** By the first byte. Key generation messages are parsed by the engine. */
@@ -95,6 +99,7 @@ export function createLedgerWithLimits(options: LedgerOptions, limits: LedgerLim
     if (!isUsable) return false;
     state = restored;
     root = snapshot.root;
+    audit = undefined;
     executor = new BlockExecutor(state, parameters);
     return true;
   }
@@ -126,8 +131,10 @@ export function createLedgerWithLimits(options: LedgerOptions, limits: LedgerLim
     },
     query: createQuery(() => executor.dispatch.queries, reads),
     execute(block) {
+      audit ??= options.audit?.(state, executor);
       const result = executor.execute(block);
       root = result.stateRoot;
+      audit?.();
       return result;
     },
     describeCode: createCodeNames(modules.map(({ api }) => api)),

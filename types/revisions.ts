@@ -29,6 +29,10 @@ export const CHANGES = {
     revision: 1,
     without: "Anybody can fill some tables for little more than the fees, which locks out all other users.",
   },
+  dividendsAskModules: {
+    revision: 1,
+    without: "A dividend that is not partial skips shares in channels, rollups, private pools, bridges and applications without a warning.",
+  },
 } as const satisfies Readonly<Record<string, Change>>;
 
 export type ChangeName = keyof typeof CHANGES;

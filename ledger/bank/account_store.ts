@@ -11,6 +11,7 @@ import { RecordTable, recordOffset } from "../tables/record_table.ts";
 import type { Undoable, UndoLog } from "../tables/undo_log.ts";
 import { AMOUNT_WORDS, addAmount, copyWords, isAmountZero, isCovered, isSumInRange, subtractAmount } from "./amounts.ts";
 import { ExpiryQueue } from "./expiry_queue.ts";
+import type { Intake } from "./intake.ts";
 import type { MovementJournal } from "./movement_journal.ts";
 
 const ACTION_APPENDED = 1;
@@ -45,6 +46,8 @@ export class AccountStore implements Undoable {
   readonly formerIds = new Map<number, Uint32Array>();
   /** MK27: undefined on a chain without statements. */
   journal: MovementJournal | undefined;
+  /** MK51: undefined unless the ledger is audited. A module adds each credit that it takes into its own account. */
+  intake: Intake | undefined;
 
   constructor(options: { readonly batch: HashBatch; readonly undo: UndoLog; readonly seed: Uint8Array }) {
     this.table = new RecordTable({ depth: TABLE_DEPTHS.accounts, batch: options.batch, keepsBefore: true });

@@ -21,6 +21,7 @@ import { MODULE_ID_MAX } from "../../types/modules/limits.ts";
 import { meantHint } from "../../types/near.ts";
 import type { InferShape } from "../../types/schema/index.ts";
 import type { BankCodeName, ModuleContext, ObjectBank, ObjectTable, TableReader, ValuesOf } from "./context.ts";
+import type { Liability } from "./funds.ts";
 import { decoded, type Handlers, implement, type Migration, type ModuleState } from "./interface.ts";
 
 type Tables = Named<TableDeclaration>;
@@ -81,6 +82,11 @@ export interface ApplicationHandlers<
   readonly activate?: (context: HookContext<T, E> & PreviousVersion<P>) => void;
   readonly beginBlock?: (context: HookContext<T, E>) => void;
   readonly endBlock?: (context: HookContext<T, E>) => void;
+  /** By name, what must hold after every block. Each returns true, or else false or a message. Test chains, the simulator and chaos runs
+   *  check them, without a bound on their work. A validator never does. */
+  readonly invariants?: Named<(context: QueryContext<T>) => boolean | string>;
+  /** All that the application's account must hold, from its tables. It is checked like an invariant, and allows for gifts. */
+  readonly liabilities?: (context: Omit<QueryContext<T>, "bank">) => Iterable<Liability>;
 }
 
 export interface ApplicationDeclaration<Name, T, O, E, Errors, Q, P> {
@@ -109,9 +115,9 @@ export type DefinedApplication<A extends ModuleApi = ModuleApi> = A & {
   readonly previous: DefinedApplication | undefined;
 };
 
-const HOOKS = ["activate", "beginBlock", "endBlock"] as const;
+const HOOKS = ["activate", "beginBlock", "endBlock", "liabilities"] as const;
 const SECTIONS = ["tables", "operations", "events", "errors", "queries"] as const;
-const KEYS = ["id", "name", "version", "previous", ...SECTIONS, "rows", "execute", "respond", ...HOOKS];
+const KEYS = ["id", "name", "version", "previous", ...SECTIONS, "rows", "execute", "respond", "invariants", ...HOOKS];
 
 /** Defines an application from its tables, operations and handlers. Checks the declaration and its handlers. Throws a `DeclarationError`
  *  that names every mistake. */
@@ -127,17 +133,19 @@ export function defineApplication<
   definition: ApplicationDeclaration<Name, T, O, E, Errors, Q, P> & NoInfer<ApplicationHandlers<T, O, E, Errors, Q, P>>,
 ): DefinedApplication<ApiOf<{ id: number; name: Name; version: number; tables: T; operations: O; events: E; errors: Errors; queries: Q }>> {
   if (!isRecord(definition as unknown)) throw new DeclarationError(definition, findMistakes(definition));
-  const { id = MODULE_ID_MAX, version = 1, previous, execute, respond = {}, activate, beginBlock, endBlock, ...sections } = definition;
+  const { id = MODULE_ID_MAX, version = 1, previous, execute, respond = {}, activate, beginBlock, endBlock, ...rest } = definition;
+  const { invariants = {}, liabilities, ...sections } = rest;
   const declaration = { ...sections, id, version };
   const mistakes = [
     ...findMistakes(declaration, KEYS),
     ...findHandlerMistakes({ declared: sections.operations, section: "operations", handlers: execute, place: "execute" }),
     ...findHandlerMistakes({ declared: sections.queries, section: "queries", handlers: respond, place: "respond" }),
     ...HOOKS.flatMap((hook) => (definition[hook] === undefined ? [] : findFunctionMistakes(definition[hook], hook))),
+    ...findInvariantMistakes(invariants),
     ...findPreviousMistakes(previous, declaration),
   ];
   if (mistakes.length > 0) throw new DeclarationError(declaration, mistakes);
-  const handlers = { execute, respond, activate, beginBlock, endBlock };
+  const handlers = { execute, respond, activate, beginBlock, endBlock, invariants, liabilities };
   const tables = mapValues(sections.tables ?? ({} as Tables), (table) => ({ ...table, ordered: table.ordered ?? true }));
   return { ...defineModule({ ...declaration, tables } as ModuleDeclaration), handlers, previous } as never;
 }
@@ -157,7 +165,7 @@ export function applicationState(api: ModuleApi, handlers: ApplicationHandlers):
   return implement(api, (module: ModuleContext): Handlers => {
     const { tables, bank, emit, work } = module;
     const context = (): HookContext => ({ height: module.block.height, timeMs: module.block.timeMs, tables, bank, emit, work });
-    const { execute, respond = {}, activate, beginBlock, endBlock } = handlers;
+    const { execute, respond = {}, activate, beginBlock, endBlock, invariants = {}, liabilities } = handlers;
     return {
       operations: mapValues(execute, (handler, name) =>
         decoded(
@@ -167,6 +175,8 @@ export function applicationState(api: ModuleApi, handlers: ApplicationHandlers):
         ),
       ),
       queries: mapValues(respond, (handler) => contained((input: Values) => handler(input, context()))),
+      invariants: mapValues(invariants, (holds) => () => holds(context())),
+      funds: { liabilities: () => liabilities && [...liabilities(context())] },
       ...(activate && { activate: contained((migration: Migration) => activate({ ...context(), ...migration })) }),
       ...(beginBlock && { beginBlock: contained(() => beginBlock(context())) }),
       ...(endBlock && { endBlock: contained(() => endBlock(context())) }),
@@ -211,6 +221,11 @@ function findFunctionMistakes(handler: unknown, place: string): string[] {
   return [
     `${place}: is async or a generator, but execution is synchronous; make it a plain function, and put outside data into an operation`,
   ];
+}
+
+function findInvariantMistakes(invariants: unknown): string[] {
+  if (!isRecord(invariants)) return ["invariants: expected an object with a function for each invariant"];
+  return Object.entries(invariants).flatMap(([name, holds]) => findFunctionMistakes(holds, `invariants.${name}`));
 }
 
 function findPreviousMistakes(previous: unknown, { id, name, version }: Pick<ModuleApi, "id" | "name" | "version">): string[] {

@@ -96,6 +96,12 @@ export interface Holder {
   readonly amount: bigint;
 }
 
+/** MK50: what the account of a declared module has of an asset. */
+export interface Custody extends Holder {
+  /** Undefined: the module does not say whose it is. */
+  readonly owners: (() => readonly Holder[]) | undefined;
+}
+
 /** MK21: who has an asset, by posted balances. The asset must exist. Its issuer has none of it. */
 export interface HolderBank {
   issuerOf(asset: number): AccountId;
@@ -107,6 +113,8 @@ export interface HolderBank {
     asset: number,
     page: { readonly from: AccountId; readonly limit: number; readonly accountsMax: number },
   ): { readonly holders: readonly Holder[]; readonly next: AccountId | undefined };
+  /** The other active modules that have some of it, by id. */
+  custodyOf(asset: number): readonly Custody[];
   /** What holders have gained, or below 0 lost, since the last block, by asset and id. It is complete in `afterBlock`. */
   changesOf(assets: readonly number[]): readonly (Holder & { readonly asset: number })[];
 }

@@ -1,6 +1,7 @@
 /** MK21: tells a module who has an asset, a page at a time, and what the present block has changed of that. It never writes. */
 
 import type { AccountId } from "../../types/ids.ts";
+import { moduleAccountOf } from "../../types/modules/table_layout.ts";
 import { OPERATION_CODES as CODES } from "../../types/transactions/result_codes.ts";
 import type { AccountStore } from "../bank/account_store.ts";
 import { readAmount } from "../bank/amounts.ts";
@@ -9,10 +10,20 @@ import { ACCOUNT, ID_WORDS, idText, idWords, RECORD_WORDS } from "../tables/reco
 import { BEFORE_WORDS, recordOffset } from "../tables/record_table.ts";
 import type { Holder, HolderBank } from "./context.ts";
 import type { Frame } from "./frame.ts";
+import type { Funds } from "./funds.ts";
 
 const CALL_WORK = 2;
 
-export function createHolderBank({ accounts, assets }: LedgerState, frame: Frame): HolderBank {
+export interface HolderBankOptions {
+  readonly state: LedgerState;
+  readonly frame: Frame;
+  /** MK50: of the declared module with this id. */
+  readonly fundsOf: (id: number) => Funds | undefined;
+}
+
+/** `ownId` is that of the module that gets the bank. */
+export function createHolderBank(ownId: number, { state, frame, fundsOf }: HolderBankOptions): HolderBank {
+  const { accounts, assets, tree } = state;
   const issuerOf = (asset: number): AccountId => {
     frame.spend(CALL_WORK);
     if (!assets.has(asset)) frame.abort(CODES.assetNotFound);
@@ -27,6 +38,18 @@ export function createHolderBank({ accounts, assets }: LedgerState, frame: Frame
     holdersOf(asset, page) {
       frame.spend(CALL_WORK + page.limit + (page.accountsMax >> 6));
       return pageOfHolders(accounts, asset, page);
+    },
+    custodyOf(asset) {
+      frame.spend(CALL_WORK + tree.modules.length);
+      const ids = tree.modules.flatMap(({ api: { id, legacy } }) => (id === ownId || legacy !== undefined ? [] : [id]));
+      return ids
+        .sort((left, right) => left - right)
+        .flatMap((id) => {
+          const [account, funds] = [moduleAccountOf(id), fundsOf(id)];
+          const slot = accounts.find(Uint32Array.of(...idWords(account), asset));
+          const amount = slot === 0 ? 0n : postedAt(accounts.table.words(slot), recordOffset(slot));
+          return amount > 0n ? [{ account, amount, owners: funds?.ownersOf?.bind(funds, asset) }] : [];
+        });
     },
     changesOf(marked) {
       const changes = changesOf(accounts, new Set(marked));

@@ -22,6 +22,7 @@ import type { TableSize } from "../tables/table_sizes.ts";
 import type { Router } from "../transactions/routing.ts";
 import type { FeeEnvelope, TransactionReader } from "../transactions/transaction_reader.ts";
 import type { DeclaredModules } from "./callbacks.ts";
+import type { Funds } from "./funds.ts";
 import type { Partitions } from "./partitions.ts";
 
 /** The height, time and protocol rules of the block or dry run that is being executed. */
@@ -76,6 +77,8 @@ export interface ModuleHooks {
   serviceFor?(id: number): unknown;
   /** The account that holds the module's funds. It cannot send transactions. */
   readonly reservedAccount?: AccountId | undefined;
+  /** MK50: of `reservedAccount`. */
+  readonly funds?: Pick<Funds, "liabilities"> | undefined;
   /** CS2: the ids whose accounts must not be evicted. */
   pinnedIds?(): readonly AccountId[];
   /** Executes the operation kinds that the module's declaration claims. */

@@ -10,6 +10,7 @@ import type { Movement } from "../bank/movement_journal.ts";
 import type { VerifyHook } from "./certificates.ts";
 import type { BankCodeName, BlockInfo, ModuleContext, ResultCode, TableReader, ValuesOf } from "./context.ts";
 import { discardPromise } from "./discard_promise.ts";
+import type { Funds } from "./funds.ts";
 import type { LegacyState } from "./legacy.ts";
 import type { Tenancy } from "./tenancy.ts";
 
@@ -107,6 +108,10 @@ type Section<Name extends string, T> = keyof T extends never ? { readonly [K in 
 export type Handlers<A extends ModuleApi = ModuleApi> = Hooks & {
   /** What later modules that name this one in `needs` find in their context, under this module's name. */
   readonly service?: unknown;
+  /** MK50: left out, the module holds no money between blocks. */
+  readonly funds?: Funds;
+  /** MK51: those of an application. Each returns true if it holds. */
+  readonly invariants?: Readonly<Record<string, () => unknown>>;
   /** MK25: ignored unless the module is privileged. */
   readonly tenancy?: Tenancy;
   /** MK27: ignored unless the module records movements. It runs last in each block, and must not move money. */

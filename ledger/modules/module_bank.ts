@@ -12,7 +12,7 @@ import { decodeAccountRecord } from "../proofs/account_proof.ts";
 import { ACCOUNT, ID_WORDS, idWords } from "../tables/record_layout.ts";
 import type { BankCodeName, HolderBank, ObjectBank, WordBank } from "./context.ts";
 import type { Frame } from "./frame.ts";
-import { createHolderBank } from "./holder_bank.ts";
+import { createHolderBank, type HolderBankOptions } from "./holder_bank.ts";
 import { LayoutWords } from "./layout_words.ts";
 
 export const BANK_CODES: Readonly<Record<BankCodeName, number>> = {
@@ -31,15 +31,14 @@ const BANK_WORK = 2;
 const MOVEMENT = createLayout("movement", 0, { account: t.account, asset: t.u32, amount: t.u128 });
 const AMOUNT_AT = MOVEMENT.offsets.amount / 4;
 
-export interface BankOptions {
-  readonly state: LedgerState;
-  readonly frame: Frame;
+export interface BankOptions extends HolderBankOptions {
   readonly feeAsset: number;
   /** The id of the running operation's sender. */
   readonly sender: Uint32Array;
 }
 
-export function createBank(id: number, { state, frame, feeAsset, sender }: BankOptions): ObjectBank & WordBank & HolderBank {
+export function createBank(id: number, options: BankOptions): ObjectBank & WordBank & HolderBank {
+  const { state, frame, feeAsset, sender } = options;
   const { accounts, assets } = state;
   const account = moduleAccountOf(id);
   const ownId = idWords(account);
@@ -81,6 +80,7 @@ export function createBank(id: number, { state, frame, feeAsset, sender }: BankO
     const payer = find(sender, 0, asset);
     const code = payer === 0 ? CODES.payerNotFound : move(payer, find(ownId, 0, asset), amount, at);
     if (code !== CODES.ok) frame.abort(code);
+    accounts.intake?.add(find(ownId, 0, asset), amount, at);
   }
 
   function tryPayWords(to: Uint32Array, toAt: number, asset: number, amount: Uint32Array, at: number): number {
@@ -98,7 +98,7 @@ export function createBank(id: number, { state, frame, feeAsset, sender }: BankO
   }
 
   return {
-    ...createHolderBank(state, frame),
+    ...createHolderBank(id, options),
     account,
     feeAsset,
     open({ asset }) {

@@ -45,6 +45,8 @@ export interface ModuleInstance {
   readonly parameters: Values;
   readonly service: unknown;
   readonly tenancy: Tenancy | undefined;
+  readonly funds: Handlers["funds"];
+  readonly invariants: Handlers["invariants"];
   readonly callbacks: Readonly<Record<string, object>>;
   readonly callbackWorkMax: number;
   /** What an operation may return. */
@@ -111,6 +113,8 @@ export function instantiate(
     stored,
     parameters: context.parameters,
     service: handlers.service,
+    funds: handlers.funds,
+    invariants: handlers.invariants,
     tenancy: isPrivileged === true ? handlers.tenancy : undefined,
     callbacks: handlers.callbacks ?? {},
     callbackWorkMax: work.callback,

@@ -110,6 +110,7 @@ export class ModuleRuntime implements DeclaredModules {
       isVerified: () => this.#certified?.verify(this.#certified.payload, 0, bls) === true,
       isInCall: () => this.isInCall,
       isFree: () => !this.isInCall && reader.nonce >= FREE_NONCE_MIN,
+      fundsOf: (id) => this.#byId[id]?.funds,
       keySharing: () => this.keySharing,
       isProven: (job, charge) => this.#isProven(job, charge),
       isSuspended: (asset) => this.#issuer?.isSuspended(asset) === true,

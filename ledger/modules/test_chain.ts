@@ -23,6 +23,7 @@ import { buildTransaction, type Operation } from "../../types/transactions/trans
 import { createLedger, type Ledger, type LedgerOptions } from "../ledger.ts";
 import { applicationState, type DefinedApplication, isApplication, mapValues, type TableReaders, versionsOf } from "./application.ts";
 import type { ActiveModule, ModuleState, ValuesOf } from "./interface.ts";
+import { strictAudit } from "./ledger_audit.ts";
 
 export interface TestChain<A extends ModuleApi = ModuleApi> {
   /** The operations of the account with this name. Each runs in a new block, and returns "ok" or the name of its error. If a handler
@@ -53,8 +54,8 @@ export interface ModuleChain extends TestChain {
   readonly genesis: Genesis;
 }
 
-/** Faster routines than the portable ones, for a test that opens many chains. */
-export type ChainRoutines = Pick<LedgerOptions, "hasher" | "suites">;
+/** Faster routines than the portable ones, for a test that opens many chains. A benchmark sets `audit` to undefined. */
+export type ChainRoutines = Pick<LedgerOptions, "hasher" | "suites" | "audit">;
 
 const ACCOUNTS_MAX = 256;
 const BALANCE = 1_000_000n;
@@ -204,7 +205,7 @@ class Run {
   }
 
   #open(modules: readonly ModuleState[]): Ledger {
-    return createLedger({ ...this.#routines, genesis: this.genesis, chainId: chainIdOf(this.genesis), modules });
+    return createLedger({ audit: strictAudit, ...this.#routines, genesis: this.genesis, chainId: chainIdOf(this.genesis), modules });
   }
 
   send(sender: AccountId, operations: readonly Operation[]): string {

@@ -50,7 +50,10 @@ const SET = validatorSetContext({
 export function benchBridges(): BridgesBenchReport {
   const later = [{ state, parameters: { packetFee: 1, gasFee: 1, holdMs: HOLD_MS_DEFAULT, ...NO_THAW } }];
   const options = { later, hasher: nativePairHasher, suites: { bls, verifyEd25519 } };
-  const [home, peer] = [new MarginWorld({ ...options, traders: ["home"] }), new MarginWorld(options)];
+  const [home, peer] = [
+    new MarginWorld({ ...options, isAudited: false, traders: ["home"] }),
+    new MarginWorld({ ...options, isAudited: false }),
+  ];
   for (const [own, other] of [
     [home, peer],
     [peer, home],

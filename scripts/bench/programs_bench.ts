@@ -73,7 +73,7 @@ function measure(world: MarginWorld, name: string, code: Uint8Array, { calls, ..
 }
 
 export async function benchPrograms(): Promise<ProgramsBenchReport> {
-  const world = new MarginWorld({ later: [{ state, parameters: PARAMETERS }], hasher: await loadHasher() });
+  const world = new MarginWorld({ isAudited: false, later: [{ state, parameters: PARAMETERS }], hasher: await loadHasher() });
   const deposit = { method: "deposit", asset: USD, amount: 5n, calls: 500 };
   const vaultDeposit = measure(world, "vault", exampleCode("vault"), deposit);
   const hostCalls = Object.entries(LOOPS).map(([name, loop]) => [

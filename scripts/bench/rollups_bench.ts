@@ -92,10 +92,13 @@ function openRollup(): { readonly chain: ModuleChain; readonly replica: Replica 
   const bytes = exampleCode("vault");
   const [code, prepared] = [toHex(sha256(bytes)), prepare(bytes)];
   assert(prepared.ok, "the example is valid");
-  const chain = openModuleChain([
-    { state: programsState, parameters: { deposit: 0n, byteDeposit: 0n, cellDeposit: 0n, isOpen: true, deployers: NOTHING } },
-    { state, parameters: { bondMin: 1_000n, periodMsMin: 1_000, recordFee: 0n, gasFee: 0n } },
-  ]);
+  const chain = openModuleChain(
+    [
+      { state: programsState, parameters: { deposit: 0n, byteDeposit: 0n, cellDeposit: 0n, isOpen: true, deployers: NOTHING } },
+      { state, parameters: { bondMin: 1_000n, periodMsMin: 1_000, recordFee: 0n, gasFee: 0n } },
+    ],
+    { audit: undefined },
+  );
   chain.send("funder", [
     ...slotsOf(programs, "upload", { offset: 0, bytes }),
     ...slotsOf(programs, "install", { gasPriceMax: 0, hash: code }),

@@ -5,6 +5,7 @@ import type { TestChain } from "../../ledger/modules/test_chain.ts";
 
 export { sha256 } from "../../crypto/application_hash.ts";
 export { defineApplication, type HookContext, type OperationContext, type QueryContext } from "../../ledger/modules/application.ts";
+export { rowsOf } from "../../ledger/modules/funds.ts";
 export type { AccountId } from "../../types/ids.ts";
 export { DeclarationError } from "../../types/modules/declaration.ts";
 export { type Field, type Infer, t } from "../../types/schema/index.ts";

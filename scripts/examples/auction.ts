@@ -6,7 +6,7 @@
  *
  *  Everybody withdraws their own money. A payout to somebody else could fail, for example to a closed account, and block the auction. */
 
-import { type AccountId, defineApplication, sha256, t } from "../entries/engine.ts";
+import { type AccountId, defineApplication, rowsOf, sha256, t } from "../entries/engine.ts";
 
 /** The `commitment` of a bid. `salt` is 32 secret random bytes in hex. The hash names the bidder, so a copy is useless to others. */
 export function commitmentOf(bid: { lot: string; bidder: AccountId; amount: bigint; salt: string }): string {
@@ -110,6 +110,19 @@ export const application = defineApplication({
       bank.pay({ to: sender, amount: auction.price });
       return "ok";
     },
+  },
+  // The winner's deposit pays the price, and the seller may collect it before the winner withdraws the rest.
+  liabilities({ tables: { lots, bids } }) {
+    const sold = rowsOf(lots).filter(isSold);
+    return [
+      ...rowsOf(bids).map(({ deposit }) => ({ amount: deposit })),
+      ...sold.filter(({ lot, leader }) => !bids.has({ lot, bidder: leader })).map(({ price }) => ({ amount: price })),
+      ...sold.filter(({ isCollected }) => isCollected).map(({ price }) => ({ amount: -price })),
+    ];
+  },
+  invariants: {
+    priceIsAtMostTheHighestBid: ({ tables }) =>
+      rowsOf(tables.lots).every((auction) => !isSold(auction) || auction.price <= auction.highest),
   },
   respond: {
     outcome({ lot }, { timeMs, tables: { lots } }) {

@@ -29,6 +29,7 @@ export const INVARIANTS = [
   "everyTransactionAnswered",
   "outcomes",
   "determinism",
+  "application",
   "secrecy",
   "sealedLane",
   "noCensorship",

@@ -13,6 +13,7 @@ import { createCustody } from "../../engine/sealing/keygen/custody.ts";
 import type { Custody, Keygen } from "../../engine/sealing/keygen/interface.ts";
 import { createKeygen } from "../../engine/sealing/keygen/keygen.ts";
 import { createLedger } from "../../ledger/ledger.ts";
+import { auditWith, throwViolation } from "../../ledger/modules/ledger_audit.ts";
 import type { Switches } from "../../ledger/modules/legacy.ts";
 import { createNullApplication } from "../../ledger/null_application.ts";
 import { useNativeBytes } from "../../node/machine/native_bytes.ts";
@@ -202,6 +203,7 @@ export function createWorld(scenario: Scenario, options: WorldOptions): World {
             suites: { bls, verifyEd25519: ed25519.verify },
             hasher: pairHasher,
             indexSeed: INDEX_SEED,
+            audit: node === 0 ? AUDIT : undefined,
           }),
     createEpochs(node, { store, application, custody }) {
       if (scenario.members === undefined) return undefined;
@@ -228,6 +230,10 @@ export function createWorld(scenario: Scenario, options: WorldOptions): World {
 }
 
 const INDEX_SEED = sha256(asciiBytes("sealstone/simulator/index"));
+/** MK51: the auditor's model has no modules' tables, so one validator checks them. The auditor checks applications. */
+const AUDIT = auditWith((violation, height) => {
+  if (violation.invariant === "conservation") throwViolation(violation, height);
+});
 
 const REAL_ED25519: Ed25519Suite = { publicKeyOf: ed25519PublicKeyOf, sign: signEd25519, verify: verifyEd25519 };
 

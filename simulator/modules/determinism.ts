@@ -43,7 +43,7 @@ export class DeterminismCheck {
         this.#watch({ handler: `${api.name}.${name}`, input: undefined, original: bind(original), copy: bind(copy) }, context);
       return [name, watched];
     });
-    return applicationState(api, { ...Object.fromEntries(hooks), execute: Object.fromEntries(execute) });
+    return applicationState(api, { ...original, ...Object.fromEntries(hooks), execute: Object.fromEntries(execute) });
   }
 
   /** Runs `act`, and only then replays its calls: backwards on the copy, and forwards on the original. A variable that is set once, or that only

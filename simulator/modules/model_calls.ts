@@ -52,6 +52,14 @@ export class ModelCalls {
     return code;
   }
 
+  /** MK51: runs what no validator runs, read-only and without a bound on its work. */
+  inspect(body: () => void): void {
+    this.current = { name: "audit", work: Number.MAX_SAFE_INTEGER, isReadOnly: true };
+    this.workLeft = this.current.work;
+    body();
+    this.current = undefined;
+  }
+
   spend(work: number): void {
     if (work > this.workLeft) this.abort(MODULE_CODES.workExceeded);
     this.workLeft -= work;

@@ -20,6 +20,7 @@ import { leaf } from "../workload/ledger_model_root.ts";
 import type { ModelBlock, ModelContext } from "../workload/module_model.ts";
 import { type DeclaredHooks, type DeclaredModule, declaredOf } from "./declared.ts";
 import { DeterminismCheck } from "./determinism.ts";
+import { ModelAudit } from "./model_audit.ts";
 import { type Attempt, type Call, ModelCalls } from "./model_calls.ts";
 import { ModelDeposits } from "./model_deposits.ts";
 import { ModelModule, type ModuleHost } from "./model_module.ts";
@@ -60,6 +61,7 @@ export class KernelModel {
   readonly #options: KernelModelOptions;
   readonly #known: readonly DeclaredModule[];
   readonly #calls: ModelCalls;
+  readonly #audit: ModelAudit;
   readonly #block: { height: number; timeMs: number };
   readonly #host: ModuleHost;
   /** Undefined until the first plan. */
@@ -77,11 +79,22 @@ export class KernelModel {
       onThrow: (handler, error) => ledger.run?.tally?.addThrow(handler, error),
       onHostRead: (handler, read) => this.determinism.noteHostRead(handler, read),
     });
-    const onTransfer: ModuleHost["onTransfer"] = (transfer) => this.transfers.add(transfer);
+    this.#audit = new ModelAudit(ledger, this.#calls);
+    const onTransfer: ModuleHost["onTransfer"] = (transfer) => {
+      this.transfers.add(transfer);
+      this.#audit.noteTransfer(transfer);
+    };
     const { chainId, verifyEd25519, idOf } = options;
     const active = (): ModelModule | undefined => this.#active.find(({ planned }) => changesOf(revisionOfEntry(planned)).rowDeposits);
     this.deposits = new ModelDeposits({ ...ledger, active, idOf, onTransfer });
     this.#host = { ledger, calls: this.#calls, block: this.#block, onTransfer, chainId, verifyEd25519, deposits: this.deposits };
+  }
+
+  /** What is wrong with a module's own code (DM4, DM5, MK51). */
+  get finding(): { readonly invariant: "determinism" | "application"; readonly detail: string } | undefined {
+    const [impure, broken] = [this.determinism.finding, this.#audit.finding];
+    if (impure !== undefined) return { invariant: "determinism", detail: impure };
+    return broken === undefined ? undefined : { invariant: "application", detail: broken };
   }
 
   get hasPlan(): boolean {
@@ -110,6 +123,7 @@ export class KernelModel {
     for (const module of this.#active) this.#hook(module, hook, () => module.handlers[hook]?.(this.#block));
     this.transfers.closeHooks(hook, this.#block.height);
     if (hook === "endBlock") for (const module of this.#active) module.closeBlock();
+    if (hook === "endBlock") this.#audit.check(this.#active, this.#block.height);
   }
 
   /** The operations of a transaction. MK3: before the first plan every slot is one, unless the transaction is a plan that is accepted. */

@@ -1,5 +1,5 @@
 /** Before a run with an application, its handlers get many more operations than the cluster will order, on the ledger model alone. So a handler that
- *  is not deterministic is exposed by the first seed, whatever its faults and load are (DM4, DM5). */
+ *  is not deterministic, or breaks an invariant, is exposed by the first seed, whatever its faults and load are (DM4, DM5, MK51). */
 
 import { LEDGER_LIMITS } from "../../ledger/limits.ts";
 import type { Genesis } from "../../types/genesis.ts";
@@ -23,7 +23,7 @@ const OPERATIONS_PER_BLOCK = 8;
 /** Mostly short, and sometimes long enough for any deadline that was drawn. */
 const BLOCK_GAPS_MS = [1, 10, 10, 100, 100, 500, 500, 2_000, 3_600_000];
 
-/** Undefined if every application of the scenario acts deterministically. */
+/** Undefined if every application of the scenario acts deterministically and keeps its invariants. */
 export function probeApplications(scenario: Scenario, modules: readonly DeclaredHooks[]): Violation | undefined {
   for (const choice of choicesOf(scenario.modules)) {
     const chosen = findChosen(modules, choice);
@@ -55,7 +55,7 @@ export function probeApplications(scenario: Scenario, modules: readonly Declared
       };
       const { determinism } = model.kernel;
       determinism.withLateReplays(() => {
-        for (let height = 1; height <= BLOCKS && determinism.finding === undefined; height++) {
+        for (let height = 1; height <= BLOCKS && model.kernel.finding === undefined; height++) {
           model.execute({
             height,
             timeMs: model.timeMs + stream.pick(BLOCK_GAPS_MS),
@@ -63,8 +63,8 @@ export function probeApplications(scenario: Scenario, modules: readonly Declared
           });
         }
       });
-      const detail = determinism.finding;
-      if (detail !== undefined) return { invariant: "determinism", kind: "safety", atUs: 0, validators: [], detail };
+      const { finding } = model.kernel;
+      if (finding !== undefined) return { ...finding, kind: "safety", atUs: 0, validators: [] };
     }
   }
   return undefined;

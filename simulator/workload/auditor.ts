@@ -280,8 +280,8 @@ class Audit {
     const audited: AuditedBlock = { header, blockHash, transactions, ...(origin.type === "self" ? {} : origin) };
     const expected = this.#predictor.execute(audited, this.#turns.of(block));
     if (this.#predictor.model !== undefined) this.#promised(this.#bonds.noteExecuted(this.#predictor.model), by);
-    const impure = this.#predictor.model?.kernel.determinism.finding;
-    if (impure !== undefined) this.#report("determinism", { kind: "safety", atUs: by.atUs, validators: [], detail: impure });
+    const found = this.#predictor.model?.kernel.finding;
+    if (found !== undefined) this.#report(found.invariant, { kind: "safety", atUs: by.atUs, validators: [], detail: found.detail });
     if (expected.error !== undefined)
       this.#report("conservation", { kind: "safety", atUs: by.atUs, validators: [], detail: expected.error });
     this.#sinceRoot += transactions.length;

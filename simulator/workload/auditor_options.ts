@@ -46,6 +46,7 @@ export const INTERESTS = [
 
 export const AUDITED = [
   "determinism",
+  "application",
   "outcomes",
   "bonds",
   "conservation",

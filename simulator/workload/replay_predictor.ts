@@ -4,8 +4,9 @@
 import { validatorSetContext } from "../../crypto/hashes.ts";
 import { applyToEpochs, keySharingOf } from "../../engine/replica/blocks/apply_block.ts";
 import { createEpochMachine, type EpochMachine, epochParametersOf } from "../../engine/replica/epochs/epoch_machine.ts";
-import { createLedger, type Ledger } from "../../ledger/ledger.ts";
+import { createLedger, type Ledger, type LedgerOptions } from "../../ledger/ledger.ts";
 import type { ModuleState } from "../../ledger/modules/interface.ts";
+import { auditWith } from "../../ledger/modules/ledger_audit.ts";
 import type { ExecutableBlock, ExecutionResult, ParsedTransaction } from "../../types/application.ts";
 import { TRANSACTION_KINDS } from "../../types/application.ts";
 import { assert } from "../../types/assert.ts";
@@ -35,20 +36,27 @@ export class ReplayPredictor implements Predictor {
   readonly #epochs: EpochMachine | undefined;
   readonly #firstSet: ValidatorSet;
   readonly #followers: readonly Follower[];
+  /** MK51. */
+  #violation: string | undefined;
 
   constructor(genesis: Genesis, modules: readonly ModelHooks[], run: AuditedRun) {
     const { scenario, cluster, keygen } = run;
     const states = statesOf(scenario, modules, undefined);
-    const openLedger = (...replacements: readonly ModuleState[]): Ledger =>
+    const open = (replacements: readonly ModuleState[], audit?: LedgerOptions["audit"]): Ledger =>
       createLedger({
+        audit,
         genesis,
         chainId: cluster.chainId,
         modules: states.map((state) => replacements.find(({ api }) => api === state.api) ?? state),
         switches: genesis.members === undefined ? switchesOf(scenario) : undefined,
         suites: { bls: cluster.bls, verifyEd25519: cluster.verifyEd25519 },
       });
+    const openLedger = (...replacements: readonly ModuleState[]): Ledger => open(replacements);
+    const audit = auditWith(({ detail }) => {
+      this.#violation = detail;
+    });
     this.#run = run;
-    this.#ledger = openLedger();
+    this.#ledger = open([], audit);
     const { set } = validatorSetContext({ epoch: genesis.epoch, validators: genesis.validators });
     this.#firstSet = set;
     const parameters = epochParametersOf(this.#ledger);
@@ -74,7 +82,7 @@ export class ReplayPredictor implements Predictor {
       return group?.isIncluded === true ? group.receipts : undefined;
     });
     this.#count(ordered, receipts, result);
-    const error = firstDefined(this.#followers, (follower) => follower.follow(executable, result));
+    const error = firstDefined(this.#followers, (follower) => follower.follow(executable, result)) ?? this.#violation;
     return {
       receipts: block.transactions.map(({ hash }) => receipts.get(hash) ?? KEYGEN_RECEIPT),
       groups,

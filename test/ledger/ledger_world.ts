@@ -3,6 +3,7 @@
 import { chainIdOf, sha256 } from "../../crypto/hashes.ts";
 import { createLedgerWithLimits, type Ledger } from "../../ledger/ledger.ts";
 import { LEDGER_LIMITS, type LedgerLimits } from "../../ledger/limits.ts";
+import { strictAudit } from "../../ledger/modules/ledger_audit.ts";
 import type { PairHasher } from "../../ledger/tables/pair_hasher.ts";
 import { BUILDERS_MAX } from "../../modules/builders/api.ts";
 import { MARKET_LIMITS } from "../../modules/markets/limits.ts";
@@ -192,7 +193,7 @@ export class LedgerWorld {
     this.limits = { ...FULL_LIMITS, ...(options.limits ?? TEST_LIMITS) };
     this.chainId = chainIdOf(this.genesis);
     this.ledger = createLedgerWithLimits(
-      { genesis: this.genesis, chainId: this.chainId, hasher: options.hasher, modules: statesWith(this.limits) },
+      { genesis: this.genesis, chainId: this.chainId, hasher: options.hasher, modules: statesWith(this.limits), audit: strictAudit },
       this.limits,
     );
     this.model = new LedgerModel({ genesis: this.genesis, chainId: this.chainId, limits: this.limits, modules });

@@ -19,6 +19,8 @@ const DELETIONS_MAX = 1_024;
 export const state = implement(blobs, (context: Context) => {
   const { tables, parameters } = context;
   return {
+    // MK50: the fees of blobs are burnt.
+    funds: { liabilities: () => [], keepsFees: true },
     operations: {
       announce: decoded(context, "announce", (input) => announce(context, input)),
       certify: decoded(context, "certify", ({ certificate }) => certify(context, certificate)),

@@ -9,6 +9,7 @@ import { disputeTimeAfter } from "../../../types/modules/dispute_time.ts";
 import { bridges } from "../api.ts";
 import { payClaim } from "./claims.ts";
 import { type BridgesContext, entriesOf, isStopped } from "./context.ts";
+import { fundsOf } from "./funds.ts";
 import { open, pause, thaw } from "./governance.ts";
 import { advance, proveFork } from "./light_client.ts";
 import { send } from "./outbox.ts";
@@ -34,6 +35,7 @@ export const state: ModuleState = {
     };
     const issuer: Issuer = { isSuspended: (asset) => suspended.has(asset) };
     return {
+      funds: fundsOf(context),
       operations: {
         open: decoded(context, "open", (input) => open(context, input)),
         route: decoded(context, "route", (input) => openRoute(context, input)),

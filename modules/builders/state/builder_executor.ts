@@ -165,6 +165,7 @@ export class BuilderExecutor implements OperationHandler, FeeHandler {
     builders.addBond(slot, words, amount);
     copyWords(this.#amount, 0, words, amount, AMOUNT_WORDS);
     this.#move(payer, this.#bondSlot);
+    accounts.intake?.add(this.#bondSlot, this.#amount, 0);
     return CODES.ok;
   }
 

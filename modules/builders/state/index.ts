@@ -12,6 +12,7 @@ import { BUILDER_BOND_ACCOUNT } from "../../../types/transactions/transaction.ts
 import { builders as api, BUILDERS_MAX } from "../api.ts";
 import { BuilderExecutor } from "./builder_executor.ts";
 import { BuilderStore } from "./builder_store.ts";
+import { fundsOf } from "./funds.ts";
 
 export const state = buildersWithLimit(BUILDERS_MAX);
 
@@ -61,6 +62,7 @@ function open({ state: ledger, genesis, configured, planned }: LegacyContext<big
       if (bondMin === 0n) return { operations: executor };
       return {
         reservedAccount: BUILDER_BOND_ACCOUNT,
+        funds: fundsOf(builders),
         operations: executor,
         fees: executor,
         pinnedIds: () => builders.payees(),

@@ -6,6 +6,7 @@ import { advanceDisputeTime, disputeTimeOf } from "../../../types/modules/disput
 import { channels } from "../api.ts";
 import { close, submit, submitQuote } from "./closing.ts";
 import { totalsOf } from "./context.ts";
+import { fundsOf } from "./funds.ts";
 import { deposit, join, open } from "./opening.ts";
 import { collect, settle } from "./payout.ts";
 
@@ -13,6 +14,7 @@ export const state = implement(channels, (context) => {
   const { tables, parameters } = context;
   return {
     beginBlock: ({ timeMs }) => advanceDisputeTime(tables.clock, timeMs),
+    funds: fundsOf(context),
     operations: {
       channelOpen: decoded(context, "channelOpen", (input) => open(context, input)),
       channelJoin: decoded(context, "channelJoin", (input) => join(context, input)),

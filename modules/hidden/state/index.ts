@@ -10,6 +10,7 @@ import { noteOpenedSize } from "./bands.ts";
 import { type AccountKey, entryOf, type HiddenContext, NOBODY, ONLY } from "./context.ts";
 import { deal, renew, take } from "./deals.ts";
 import { createDuties, freeSequenceOf } from "./duties.ts";
+import { fundsOf } from "./funds.ts";
 import { verifyJob } from "./jobs.ts";
 import { noteSharing, reveal, share } from "./openings.ts";
 import { advanceValue, livePoolsOf, openListedPools, openPool, retire, retirePool } from "./pools.ts";
@@ -24,6 +25,7 @@ function handlersOf(context: HiddenContext): Handlers<typeof hidden> {
     key.owner === NOBODY ? settleAuction(context, key.pool, amounts) : noteOpenedSize(context, key, amounts[0] ?? 0);
   return {
     work: { operation: 2 ** 18, beginBlock: 2 ** 22, endBlock: 2 ** 20 },
+    funds: fundsOf(context),
     operations: {
       openPool: decoded(context, "openPool", (input) => (context.venue.isApproved() ? openPool(context, input) : "notVenue")),
       retirePool: decoded(context, "retirePool", (input) => retirePool(context, input)),

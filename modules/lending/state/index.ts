@@ -2,11 +2,12 @@
 
 import { decoded, implement, type ModuleState } from "../../../ledger/modules/interface.ts";
 import { type Account, type CollateralRules, checkStep } from "../../margin/state/service.ts";
-import type { Clearing, Custodian } from "../../markets/state/service.ts";
+import type { Clearing } from "../../markets/state/service.ts";
 import { lending } from "../api.ts";
 import { LENDING_LIMITS, type LendingLimits } from "../limits.ts";
 import type { Input, LendingContext, Outcome, Parts } from "./context.ts";
-import { amountOf, holdersOf, holdingsOf, post, readCollateral, release } from "./holdings.ts";
+import { fundsOf } from "./funds.ts";
+import { holdersOf, post, readCollateral, release } from "./holdings.ts";
 import { listPlanned, loadListings, lowerCap, setCollateral } from "./listings.ts";
 import {
   chargeBorrowing,
@@ -53,6 +54,7 @@ export function lendingWithLimits(limits: LendingLimits): ModuleState {
       },
     };
     return {
+      funds: fundsOf(parts),
       operations: {
         post: handle("post", post),
         release: handle("release", release),
@@ -64,7 +66,6 @@ export function lendingWithLimits(limits: LendingLimits): ModuleState {
       queries: createQueries(parts),
       callbacks: {
         clearing,
-        custodian: createCustodian(parts),
         hubPins: { isMarketPinned: (market: number) => context.tables.listings.has({ market }) },
       },
       activate() {
@@ -129,18 +130,4 @@ function register(parts: Parts): void {
     account.collateral = rules.read(account.slot);
     store.watch.noteAccount(account.slot);
   }
-}
-
-/** X115: collateral earns its owner's dividends. */
-function createCustodian(parts: Parts): Custodian {
-  return {
-    ownersOf(asset) {
-      parts.store.sync();
-      return holdersOf(parts).flatMap((account) =>
-        holdingsOf(account)
-          .filter(({ price }) => price.spot.base === asset)
-          .map(({ price, lots }) => ({ account: parts.store.keyOf(account).owner, amount: amountOf(parts, price, lots).amount })),
-      );
-    },
-  };
 }

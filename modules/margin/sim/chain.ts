@@ -6,6 +6,7 @@ import { withLatestMarkets } from "../../../crypto/planned_markets.ts";
 import { plannedModuleOf } from "../../../crypto/table_proof.ts";
 import { createLedger, type Ledger } from "../../../ledger/ledger.ts";
 import type { ModuleState } from "../../../ledger/modules/interface.ts";
+import { strictAudit } from "../../../ledger/modules/ledger_audit.ts";
 import type { PairHasher } from "../../../ledger/tables/pair_hasher.ts";
 import { pairHasher } from "../../../simulator/cluster/pair_hasher.ts";
 import { encodeTransaction } from "../../../simulator/workload/transaction_bytes.ts";
@@ -101,6 +102,7 @@ export class Chain {
   #open(states: readonly ModuleState[], hasher: PairHasher): Ledger {
     const genesis = this.#genesis;
     return createLedger({
+      audit: strictAudit,
       genesis,
       chainId: chainIdOf(genesis),
       hasher,

@@ -7,6 +7,7 @@ import { plannedMarketsOf } from "../../../crypto/planned_markets.ts";
 import { plannedModuleOf } from "../../../crypto/table_proof.ts";
 import { createLedger, type Ledger } from "../../../ledger/ledger.ts";
 import type { ActiveModule, ModuleState, ValuesOf } from "../../../ledger/modules/interface.ts";
+import { strictAudit } from "../../../ledger/modules/ledger_audit.ts";
 import { pairHasher } from "../../../simulator/cluster/pair_hasher.ts";
 import type { ExecutableBlock, ExecutionResult, ParsedTransaction } from "../../../types/application.ts";
 import { asciiBytes, toHex } from "../../../types/bytes.ts";
@@ -68,6 +69,8 @@ export interface WorldOptions {
   readonly state?: ModuleState;
   /** Modules that need margin. Genesis activates those that have `parameters`. */
   readonly later?: readonly { readonly state: ModuleState; readonly parameters?: Values }[];
+  /** MK51. A benchmark turns it off. */
+  readonly isAudited?: boolean;
   readonly hasher?: Parameters<typeof createLedger>[0]["hasher"];
   readonly suites?: Parameters<typeof createLedger>[0]["suites"];
 }
@@ -132,7 +135,8 @@ export class MarginWorld {
   create(): Ledger {
     const { limits, state = marginWithLimits({ ...MARGIN_LIMITS, ...limits }), hasher = pairHasher, suites, later = [] } = this.#options;
     const modules = [marketsState, venueState, oraclesState, state, ...later.map((each) => each.state)];
-    return createLedger({ genesis: this.genesis, chainId: chainIdOf(this.genesis), modules, suites, hasher });
+    const audit = this.#options.isAudited === false ? undefined : strictAudit;
+    return createLedger({ genesis: this.genesis, chainId: chainIdOf(this.genesis), modules, suites, hasher, audit });
   }
 
   /** Adds a twin that starts from a snapshot, as after a restart or state sync. */

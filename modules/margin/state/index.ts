@@ -6,6 +6,7 @@ import { MARGIN_LIMITS, type MarginLimits } from "../limits.ts";
 import { beginBlock } from "./begin_block.ts";
 import { createClearing } from "./clearing.ts";
 import type { MarginContext } from "./context.ts";
+import { fundsOf } from "./funds.ts";
 import { openListed } from "./listing.ts";
 import { createOperations, createUrgency } from "./operations.ts";
 import { createQueries } from "./queries.ts";
@@ -32,6 +33,7 @@ export function marginWithLimits(limits: MarginLimits): ModuleState {
   return implement(margin, (context: MarginContext) => {
     const store = new Store(context, limits);
     return {
+      funds: fundsOf(context),
       operations: createOperations(store),
       urgent: createUrgency(store),
       queries: createQueries(store),

@@ -319,6 +319,7 @@ export class AccountExecutor {
   #move(payer: number, payee: number, amount: Uint32Array): void {
     const isExact = this.#ledger.accounts.move(payer, payee, amount, 0);
     assert(isExact, "L7: what was found in range does not carry");
+    this.#ledger.accounts.intake?.add(payee, amount, 0);
   }
 }
 

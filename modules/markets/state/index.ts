@@ -16,6 +16,7 @@ import { MARKETS_ACCOUNT, type MarketParameters, type MarketsReader } from "../.
 import { markets as api } from "../api.ts";
 import { MARKET_LIMITS, type MarketLimits } from "../limits.ts";
 import type { FrozenMarkets } from "./frozen_markets.ts";
+import { fundsOf } from "./funds.ts";
 import { findListingsError, findMarketsError, hashMarketParameters, MARKETS_GENESIS_ADVICE } from "./genesis_markets.ts";
 import { holdingListenerOf } from "./holders.ts";
 import { LISTENER } from "./listener.ts";
@@ -133,6 +134,7 @@ function start(
     serviceFor: (id) =>
       new ModuleService(id, { ledger, state: markets, reader: own, declared, shards, executeAsVenue, forget: () => executor.forget() }),
     reservedAccount: MARKETS_ACCOUNT,
+    funds: fundsOf(markets),
     pinnedIds: () => [markets.parameters.venue],
     operations: executor,
     beginBlock(context) {

@@ -34,7 +34,7 @@ import { isInAuction, setAuction, setMarketState } from "./market_mode.ts";
 import { ordersOf } from "./market_orders.ts";
 import type { MarketsState } from "./markets_state.ts";
 import { MarketParty } from "./party.ts";
-import type { Custodian, FillListener, Guarding, MarketsService, ShardsService } from "./service.ts";
+import type { FillListener, Guarding, MarketsService, ShardsService } from "./service.ts";
 import { addMarket, hasMarketRoom } from "./venue_executor.ts";
 
 export interface ServiceParts {
@@ -263,11 +263,6 @@ export class ModuleService implements MarketsService {
     return page;
   }
 
-  ownersIn(module: number, asset: number): ReturnType<Custodian["ownersOf"]> {
-    this.#frame.spend(1);
-    return this.#parts.declared.calleeOf<Custodian>("custodian", module)?.callbacks.ownersOf(asset) ?? [];
-  }
-
   #endAll(market: number, reason: number): void {
     const { book } = this.#state;
     this.#beforeChange(1 + book.countOf(market, false) + book.countOf(market, true));
@@ -335,6 +330,7 @@ export class ModuleService implements MarketsService {
     if (!accounts.canDebit(payer, amount, 0) || !accounts.canCredit(payee, amount, 0)) return false;
     const isExact = accounts.move(payer, payee, amount, 0);
     assert(isExact, "L7: what was found in range does not carry");
+    accounts.intake?.add(payee, amount, 0);
     assets.setInteger(slot, MARKET_ASSET.held, held);
     holdings.change(holdings.open(subaccount, asset), grains, 0);
     return true;

@@ -163,12 +163,6 @@ export interface HoldingListener {
   beforeChange(holding: HeldGrains): void;
 }
 
-/** X115: a module that keeps others' assets in its own account offers this as `callbacks: { custodian }`. */
-export interface Custodian {
-  /** For whom it keeps how much of an asset, in smallest units. It must not write, and its order must follow from the state. */
-  ownersOf(asset: number): readonly { readonly account: AccountId; readonly amount: bigint }[];
-}
-
 /** SH13: a module offers this as `callbacks: { hubPins }` to keep markets and money on the hub. It must not write. */
 export interface HubPins {
   isMarketPinned?(market: number): boolean;
@@ -295,8 +289,6 @@ export interface MarketsService {
   holdingsEnd(): number;
   /** Up to `limit` holdings of an asset with slots from `from` and below `until`, and the slot at which to go on. */
   holdingsOf(asset: number, range: Readonly<Record<"from" | "until" | "limit", number>>): { found: readonly HeldGrains[]; next: number };
-  /** What the `Custodian` of the module with this id says; nothing if it has none. */
-  ownersIn(module: number, asset: number): ReturnType<Custodian["ownersOf"]>;
   /** The spot markets in which this asset is bought and sold. */
   spotMarketsOf(base: number): readonly Market[];
   /** Ends all orders of a spot market. */

@@ -3,6 +3,7 @@
 import type { Ledger } from "../../../ledger/ledger.ts";
 import { createLedgerWithLimits } from "../../../ledger/ledger.ts";
 import { LEDGER_LIMITS } from "../../../ledger/limits.ts";
+import { strictAudit } from "../../../ledger/modules/ledger_audit.ts";
 import {
   ALICE,
   account,
@@ -86,7 +87,7 @@ export class MarketWorld {
     const limits = { ...this.#world.limits, markets: { ...this.#world.limits.markets, ...this.#limits } };
     const { genesis, chainId } = this.#world;
     return createLedgerWithLimits(
-      { genesis, chainId, indexSeed, switches: { markets: this.#switch }, modules: statesWith(limits) },
+      { audit: strictAudit, genesis, chainId, indexSeed, switches: { markets: this.#switch }, modules: statesWith(limits) },
       limits,
     );
   }

@@ -11,6 +11,7 @@ import type { MembersParameters } from "../../../types/members/members.ts";
 import { MEMBER_BOND_ACCOUNT } from "../../../types/transactions/transaction.ts";
 import { createSwitchMarks } from "../../compat/members_switch.ts";
 import { members as api } from "../api.ts";
+import { fundsOf } from "./funds.ts";
 import { createMembers } from "./member_block.ts";
 import { returnInheritedBonds } from "./member_bonds.ts";
 import { epochActivationOf, findPlanError, withPlanned } from "./member_plan.ts";
@@ -58,6 +59,7 @@ function hooksOf({ state: ledger, genesis, suites }: Context, store: MemberStore
   const members = createMembers({ ledger, store, genesis, rules: { ...suites, chainId, parameters: store.activation.parameters } });
   return {
     reservedAccount: MEMBER_BOND_ACCOUNT,
+    funds: fundsOf(store),
     transactions: new Map<number, TransactionHandler>([
       [TRANSACTION_KINDS.member, requestHandler(ledger, members.executor)],
       [TRANSACTION_KINDS.report, reportHandler(ledger, members.slashing, chainId)],

@@ -109,6 +109,7 @@ export class MemberBonds {
     const { accounts, payer, payee, words } = this.#read(payment);
     const isExact = accounts.move(payer, payee, words, 0);
     assert(isExact, "L7: a bond in range does not carry");
+    if (payment.to === MEMBER_BOND_ACCOUNT) accounts.intake?.add(payee, words, 0);
     return true;
   }
 

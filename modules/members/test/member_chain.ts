@@ -2,6 +2,7 @@
 
 import { chainIdOf, hashHeader, sha256, validatorSetContext } from "../../../crypto/hashes.ts";
 import { createLedger, type Ledger } from "../../../ledger/ledger.ts";
+import { strictAudit } from "../../../ledger/modules/ledger_audit.ts";
 import * as samples from "../../../test/conformance/samples.ts";
 import { FEE_ASSET, GENESIS_TIME_MS, testGenesis } from "../../../test/ledger/ledger_world.ts";
 import { STATES } from "../../../test/support/modules.ts";
@@ -64,6 +65,7 @@ export class MemberChain {
   twin(): Ledger {
     const { genesis, chainId } = this;
     return createLedger({
+      audit: strictAudit,
       genesis,
       modules: STATES,
       chainId,

@@ -48,6 +48,7 @@ export const model = implement(namespaces, (context) => {
   const { tables, bank, block, emit, sender, parameters } = context;
   const { logs } = tables;
   return {
+    funds: { liabilities: () => [], keepsFees: true },
     operations: {
       open: decoded(context, "open", ({ name, writer }) => {
         if (!isValidName(name)) return "badName";

@@ -15,6 +15,8 @@ type NewEntry = Omit<ValuesOf<typeof namespaces.events.appended>, "index" | "pre
 export const state = implement(namespaces, (context) => {
   const { tables, bank, block, emit, sender, parameters } = context;
   return {
+    // MK50: the deposits of namespaces are never returned.
+    funds: { liabilities: () => [], keepsFees: true },
     operations: {
       open: decoded(context, "open", ({ name, writer }) => {
         if (!isName(name)) return "badName";

@@ -272,6 +272,7 @@ const handlers = implement(programs, (context: Context) => {
     },
     prepaid: { install: (head) => gasOf(head, 5e7), create: (head) => gasOf(head), call: (head) => gasOf(head) },
     queries: { status: none, code: none, methods: none, inspect: none, view: none, viewCreation: none },
+    funds: { liabilities: () => undefined },
     callbacks: { pins: { isOwnerPinned: (words: Uint32Array, at: number) => tables.instances.find(words, at) > 0 } },
     service: { hasCode: (hash: string) => tables.codes.has({ hash }), codeOf: (hash: string) => model.prepared(hash) },
     activate: () => void bank.open({ asset: bank.feeAsset }),

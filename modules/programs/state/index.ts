@@ -14,6 +14,7 @@ import { checkStackRoom, prepare } from "../vm/index.ts";
 import { Buckets } from "./buckets.ts";
 import { Codes } from "./codes.ts";
 import type { Context, ErrorName } from "./context.ts";
+import { fundsOf } from "./funds.ts";
 import { newReport, type Report, Runner } from "./runner.ts";
 import type { ProgramService } from "./service.ts";
 
@@ -43,6 +44,7 @@ function createHandlers(context: Context): Handlers<typeof programs> {
   const pins: Pins = { isOwnerPinned: (words, at) => tables.instances.find(words, at) !== 0 };
   const hasCode = (hash: string): boolean => tables.codes.has({ hash });
   return {
+    funds: fundsOf(context),
     operations: operationsOf(parts),
     prepaid: prepaidOf(parts),
     queries: queriesOf(parts),

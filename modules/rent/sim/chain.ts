@@ -36,6 +36,7 @@ export interface ChainOptions {
   /** Modules beside rent that the ledger knows. */
   readonly others?: readonly ModuleState[];
   readonly hasher?: PairHasher | undefined;
+  readonly audit?: LedgerOptions["audit"];
   readonly switches?: LedgerOptions["switches"];
 }
 
@@ -56,8 +57,8 @@ export class RentChain {
   /** Another ledger of this chain, at genesis. */
   openLedger(): Ledger {
     const { genesis } = this;
-    const { others = [], hasher, switches } = this.#options;
-    return createLedger({ genesis, chainId: chainIdOf(genesis), modules: [...others, state], hasher, switches });
+    const { others = [], hasher, switches, audit } = this.#options;
+    return createLedger({ genesis, chainId: chainIdOf(genesis), modules: [...others, state], hasher, switches, audit });
   }
 
   /** Takes the sender's next nonce unless one is given. */

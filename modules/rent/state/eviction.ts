@@ -79,6 +79,7 @@ export function evict(context: RentContext, leases: Leases, list: Uint8Array): "
     const isExact = accounts.move(slot, cold, amount, 0);
     assert(isExact, "L7: a balance in range does not carry");
     accounts.close(slot);
+    accounts.intake?.add(cold, amount, 0);
     at += LEAF.words;
   }
   if (at === 0) return "nothingToEvict";

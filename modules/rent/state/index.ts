@@ -10,6 +10,7 @@ import { DAY_MS_MIN, type ProvenLeaf, SEGMENT_LEAVES_MAX } from "../../../types/
 import { LAPSED_LISTED_MAX, LEAVES_READ_MAX } from "../../../types/rent/rent.ts";
 import { rent } from "../api.ts";
 import { compact, createEvictable, evict } from "./eviction.ts";
+import { fundsOf } from "./funds.ts";
 import { dayAt, Leases } from "./leases.ts";
 import { revive } from "./revival.ts";
 import { clearEmptiedPages, type RentContext, unspentLeafAt } from "./segments.ts";
@@ -46,6 +47,7 @@ function create(context: RentContext): Handlers<typeof rent> {
       clearEmptiedPages(context);
       compact(kernel);
     },
+    funds: fundsOf(context),
     operations: {
       renew(words, at) {
         const slot = kernel.state.accounts.find(words.subarray(at));

@@ -1,5 +1,6 @@
 /** A small chain with rent, which the model without eviction follows. */
 
+import { strictAudit } from "../../../ledger/modules/ledger_audit.ts";
 import { assert } from "../../../types/assert.ts";
 import { FEE_ASSET, idOf, RentChain, TOKEN } from "../sim/chain.ts";
 import { RentModel } from "../sim/model.ts";
@@ -14,6 +15,7 @@ export const sleepers = (count) => Array.from({ length: count }, (_, index) => i
 export function openWorld({ more = [], parameters = {}, ...options } = {}) {
   const funded = [KEEPER, ANN, BOB].flatMap((id) => [feeKey(id), tokenKey(id)]).map((key) => ({ ...key, amount: FUNDS }));
   const chain = new RentChain({
+    audit: strictAudit,
     balances: [...funded, ...more],
     parameters: { accountDeposit: DEPOSIT, ...parameters },
     rent: { rentPerDay: 2, dayMs: 1_000 },

@@ -10,9 +10,11 @@ import { claim, confirm, freeRecords } from "./claims.ts";
 import { type Context, collect, type Input } from "./context.ts";
 import { bisect, choose, dispute, findDisputable, findDue, findProvable, prove, settle } from "./disputes.ts";
 import { exit } from "./exits.ts";
+import { fundsOf } from "./funds.ts";
 import { createQueries } from "./queries.ts";
 
 export const state = implement(rollups, (context: Context) => ({
+  funds: fundsOf(context),
   operations: {
     create: decoded(context, "create", (input) => create(context, input)),
     batch: decoded(context, "batch", (input) => post(context, input)),

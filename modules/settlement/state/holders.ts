@@ -5,7 +5,6 @@ import type { Holder } from "../../../ledger/modules/interface.ts";
 import { asciiBytes, toHex } from "../../../types/bytes.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import { margin } from "../../../types/margin/margin.ts";
-import { MODULE_ID_MAX } from "../../../types/modules/limits.ts";
 import { moduleAccountOf } from "../../../types/modules/table_layout.ts";
 import { COLD_ACCOUNT } from "../../../types/rent/leaf.ts";
 import type { Context, Payment } from "./context.ts";
@@ -17,18 +16,19 @@ export const NOBODY = toHex<AccountId>(new Uint8Array(32));
 export const isReserved = (account: AccountId): boolean => account.startsWith(RESERVED_PREFIX);
 
 /** Whether a record would now find some of the asset where it cannot tell the owners. */
-export const omitsHolders = ({ bank, markets }: Context, asset: number): boolean =>
-  asset === bank.feeAsset ||
-  markets.shards.grainsAway(asset) > 0 ||
-  [COLD_ACCOUNT, moduleAccountOf(margin.id)].some((account) => bank.balanceOf({ account, asset }) > 0n);
+export function omitsHolders({ bank, markets, changes }: Context, asset: number): boolean {
+  if (asset === bank.feeAsset || markets.shards.grainsAway(asset) > 0) return true;
+  if (changes.dividendsAskModules) return bank.custodyOf(asset).some(({ owners }) => owners === undefined);
+  return [COLD_ACCOUNT, moduleAccountOf(margin.id)].some((account) => bank.balanceOf({ account, asset }) > 0n);
+}
 
 /** Call at the record. */
 export function beginCount(context: Context, asset: number): void {
-  const { tables, bank, markets } = context;
+  const { tables, bank } = context;
   tables.payouts.put({ asset }, { next: NOBODY, isCounted: false });
-  for (let module = 1; module <= MODULE_ID_MAX; module++) {
-    let left = bank.balanceOf({ account: moduleAccountOf(module), asset });
-    for (const { account, amount } of left === 0n ? [] : markets.ownersIn(module, asset)) {
+  for (const custody of bank.custodyOf(asset)) {
+    let left = custody.amount;
+    for (const { account, amount } of custody.owners?.() ?? []) {
       // A custodian cannot claim more than it has.
       if (amount <= 0n || amount > left) continue;
       addToClaim(context, { asset, account, amount });

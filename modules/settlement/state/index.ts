@@ -6,6 +6,7 @@ import { settlement } from "../api.ts";
 import { SETTLEMENT_LIMITS, type SettlementLimits } from "../limits.ts";
 import { type Context, type Given, totalsOf } from "./context.ts";
 import { announce, listenerOf, mayPayDividends, runDividends } from "./dividends.ts";
+import { fundsOf } from "./funds.ts";
 import { addToEscrow, countHolders } from "./holders.ts";
 import { accept, decline, expireOffers, firmUntilMsOf, isFirm, makeOffer, type Offer, offerOf } from "./offers.ts";
 
@@ -34,6 +35,7 @@ export function settlementWithLimits(limits: SettlementLimits): ModuleState {
         expireOffers(context);
       },
       afterBlock: () => countHolders(context),
+      funds: fundsOf(context),
       operations: {
         offer: decoded(context, "offer", (input) => makeOffer(context, input)),
         accept: decoded(context, "accept", (input) => accept(context, input)),

@@ -164,7 +164,7 @@ t.test("X119: a custodian's owners are paid, at most for what it has, and all ho
   const owners = [];
   const state = implement(api, (context) => ({
     operations: { put: decoded(context, "put", ({ amount }) => context.bank.take({ asset: ACME, amount }) ?? "ok") },
-    callbacks: { custodian: { ownersOf: () => owners } },
+    funds: { liabilities: () => undefined, ownersOf: () => owners },
   }));
   const world = openWorld({ limits: { holdingsMax: 1 }, earlier: [{ state }] });
   world.isModelled = false;

@@ -8,6 +8,7 @@ import type { WatchAccess } from "../../../ledger/modules/watch_access.ts";
 import { type Head, LISTED_MAX, ZERO_HASH } from "../../../types/statements/statements.ts";
 import type { Writable } from "../../../types/writable.ts";
 import { statements } from "../api.ts";
+import { fundsOf } from "./funds.ts";
 
 type Context = ModuleContext<typeof statements> & { readonly watching: WatchAccess };
 
@@ -20,6 +21,7 @@ function create(context: Context): Handlers<typeof statements> {
       appendAll(context, movements);
       endWatching(context);
     },
+    funds: fundsOf(context),
     operations: {
       watch: decoded(context, "watch", ({ asset }) => {
         const key = { account: sender.id, asset };

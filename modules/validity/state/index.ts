@@ -6,6 +6,7 @@ import { ROLLUP_NUMBER_MAX, ROLLUPS_MAX } from "../../../types/validity/validity
 import { validity } from "../api.ts";
 import { claim, deposit, open, requestExit } from "./accounts.ts";
 import type { Context, Input } from "./context.ts";
+import { fundsOf } from "./funds.ts";
 import { settle } from "./settle.ts";
 
 /** A full batch in which everybody withdraws takes about 900. */
@@ -14,6 +15,7 @@ const OPERATION_WORK = 2_048;
 export const state = implement(validity, (context: Context) => {
   const { tables, parameters } = context;
   return {
+    funds: fundsOf(context),
     operations: {
       create: decoded(context, "create", (input) => create(context, input)),
       retire: decoded(context, "retire", (input) => retire(context, input)),

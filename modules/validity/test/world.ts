@@ -4,6 +4,7 @@ import { ed25519PublicKeyOf, signEd25519, verifyEd25519 } from "../../../crypto/
 import { chainIdOf } from "../../../crypto/hashes.ts";
 import { tagOf, unmaskBalance } from "../../../crypto/validity/accounts.ts";
 import { createLedger } from "../../../ledger/ledger.ts";
+import { strictAudit } from "../../../ledger/modules/ledger_audit.ts";
 import { accountAt, openModuleChain } from "../../../ledger/modules/test_chain.ts";
 import { createStream } from "../../../simulator/trace/streams.ts";
 import { toHex } from "../../../types/bytes.ts";
@@ -48,8 +49,9 @@ export function openWorld({
     balances: [operator, ...people].flatMap(({ account }) => [1, ASSET].map((asset) => ({ account, asset, amount: FUNDS }))),
   };
   const [chainId, nonces] = [chainIdOf(genesis), new Map()];
-  const openLedger = (own = states[2]) => createLedger({ genesis, chainId, modules: states.with(2, own), suites: { verifyEd25519 } });
-  const ledger = openLedger();
+  const openLedger = (own = states[2], audit = undefined) =>
+    createLedger({ audit, genesis, chainId, modules: states.with(2, own), suites: { verifyEd25519 } });
+  const ledger = openLedger(states[2], strictAudit);
   const follower = isModelled ? createFollower({ ledger, openLedger }) : undefined;
   let timeMs = genesis.timeMs;
 

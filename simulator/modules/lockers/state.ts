@@ -48,6 +48,8 @@ function handlersOf(context: ModuleContext<typeof lockers1>, onLabel: (slot: num
   }
   return {
     work: { operation: RULES.work },
+    // MK50: a deposit that its owner cannot take at the expiry stays in the account, and in no table.
+    funds: { liabilities: () => undefined },
     operations: {
       rent: decoded(context, "rent", ({ deposit, note, ...key }) => {
         if (lockers.has(key)) return "occupied";

@@ -82,6 +82,7 @@ export function createMarginModel(limits: MarginLimits, reach: (name: string) =>
         totals: unanswered,
       },
       callbacks: { clearing },
+      funds: { liabilities: () => undefined },
       service: model,
       work: { operation: UNBOUNDED, beginBlock: UNBOUNDED, activate: UNBOUNDED },
       activate: () => venue.activate(model),

@@ -1,0 +1,23 @@
+/** MK50: MARKETS_ACCOUNT holds the free and reserved grains of the hub's holdings, and the total of the other shards (SH10). */
+
+import type { Funds } from "../../../ledger/modules/funds.ts";
+import { HOLDING, MARKET_ASSET, QUOTE_NUMBER_TAG, STATUS } from "./market_layout.ts";
+import type { MarketsState } from "./markets_state.ts";
+
+export const fundsOf = ({ assets, holdings }: MarketsState): Funds => ({
+  *liabilities() {
+    const grainByAsset = new Map<number, bigint>();
+    for (let slot = 1; slot <= assets.count; slot++) {
+      const [asset, grain] = [assets.get(slot, MARKET_ASSET.asset), 10n ** BigInt(assets.get(slot, MARKET_ASSET.grainDigits))];
+      grainByAsset.set(asset, grain);
+      yield { asset, amount: BigInt(assets.getInteger(slot, MARKET_ASSET.away)) * grain };
+    }
+    const { records } = holdings;
+    for (let slot = 1; slot < records.table.count; slot++) {
+      // X75: quote numbers share the table.
+      if (records.get(slot, HOLDING.status) !== STATUS.open || records.get(slot, HOLDING.subaccount) >= QUOTE_NUMBER_TAG) continue;
+      const asset = records.get(slot, HOLDING.asset);
+      yield { asset, amount: BigInt(holdings.free(slot) + holdings.reserved(slot)) * (grainByAsset.get(asset) ?? 0n) };
+    }
+  },
+});
