@@ -121,6 +121,7 @@ export class RowDeposits {
     if (accounts.senderOf(payer) === 0) accounts.setSender(payer, nonces.add(words, at));
     const isExact = accounts.move(payer, own || accounts.open(this.#ownKey, { flags: 0, sender: 0, depositor: 0 }), amount, 0);
     assert(isExact, "L7: a deposit in range does not carry");
+    accounts.intake?.add(accounts.find(this.#ownKey), amount, 0);
     const { pages } = active;
     const slot = this.#findPage(pages, table, position) || pages.add(this.#pageKey);
     const row = ROW_WORDS * (position % DEPOSITS_PER_PAGE);

@@ -1,6 +1,7 @@
 /** RV1: the module has no handlers. The kernel derives `changes` from its version (RV2), answers the engine from its height (RV3), and
  *  checks each raise (RV4). It also keeps the deposits of rows in the module's tables (RW4). */
 
+import { rowsOf } from "../../../ledger/modules/funds.ts";
 import { implement } from "../../../ledger/modules/interface.ts";
 import { revision } from "../api.ts";
 
@@ -8,8 +9,9 @@ import { revision } from "../api.ts";
 const RECORD_DEPOSIT_MAX = 2n ** 64n - 1n;
 const RECORDS_MAX = 2 ** 27;
 
-export const state = implement(revision, ({ parameters }) => {
+export const state = implement(revision, ({ parameters, tables }) => {
   if (parameters.recordDeposit > RECORD_DEPOSIT_MAX) throw new TypeError('the parameter "recordDeposit" must be below 2^64');
   if (parameters.recordsMax > RECORDS_MAX) throw new TypeError(`the parameter "recordsMax" must be at most ${RECORDS_MAX}`);
-  return {};
+  // MK50.
+  return { funds: { liabilities: () => rowsOf(tables.depositors).map(({ amount }) => ({ amount })) } };
 });

@@ -7,6 +7,7 @@ import { openAccount, registerAsset, transfer } from "../../../client/operations
 import { ed25519PublicKeyOf, signEd25519 } from "../../../crypto/ed25519_noble.ts";
 import { sha256 } from "../../../crypto/hashes.ts";
 import { createLedger } from "../../../ledger/ledger.ts";
+import { strictAudit } from "../../../ledger/modules/ledger_audit.ts";
 import { accountAt, openModuleChain } from "../../../ledger/modules/test_chain.ts";
 import { wasmPairHasher } from "../../../ledger/tables/pair_hasher_wasm.ts";
 import { asciiBytes, toHex } from "../../../types/bytes.ts";
@@ -79,7 +80,7 @@ export function openWorld({
   const chain = openModuleChain([first, ...others, ...(parameters === null ? [] : [own])]);
   const modules = [first, ...others, ...later, own].map(({ state }) => state);
   const open = (more = {}) => createLedger({ genesis: chain.genesis, chainId: chain.ledger.chainId, modules, ...more });
-  const ledger = open();
+  const ledger = open({ audit: strictAudit });
   const twin = hasTwin ? open({ shardThreads: lazyThreads() }) : undefined;
   const world = { ledger, open, genesis: chain.genesis, modules, timeMs: chain.timeMs, follower: createFollower({ ledger }), feeMax: 0n };
   const nonces = new Map();
