@@ -4,11 +4,12 @@ import "./codecs.ts";
 
 import { parseUnits } from "../types/assets/units.ts";
 import { fees } from "../types/fees/fees.ts";
-import { gasOfSlots, weightsOf } from "../types/fees/gas.ts";
+import { gasOfOperations, weightsOf } from "../types/fees/gas.ts";
 import { costAt, fixedPrices, type PerDimension, PRICE_MULTIPLE_MAX, perDimension } from "../types/fees/prices.ts";
 import type { FeeQuote } from "../types/fees/routes.ts";
 import type { Genesis } from "../types/genesis.ts";
-import { OPERATION_BYTES, type Operation } from "../types/transactions/transaction.ts";
+import { MARKET_OPERATION_KINDS } from "../types/markets/market_operation.ts";
+import { OPERATION_KINDS, type Operation } from "../types/transactions/transaction.ts";
 
 /** An amount of the fee asset: a decimal in whole units such as "0.05", or a bigint in smallest units. */
 export type FeeAmount = string | bigint;
@@ -42,6 +43,8 @@ export type FeeError = "badFee" | "feeAboveCap";
 
 /** The default cap allows for weights up to this much gas in each slot. A node could claim any weight. */
 const CAP_GAS_PER_SLOT = 16;
+const { place, quote: quoteKind, cancel, cancelAll } = MARKET_OPERATION_KINDS;
+const PADDED_KINDS: readonly number[] = [OPERATION_KINDS.transfer, place, quoteKind, cancel, cancelAll];
 const OFFER_END = 2n ** 64n;
 
 const min = (left: bigint, right: bigint): bigint => (left < right ? left : right);
@@ -54,7 +57,7 @@ export function offerFor(request: OfferRequest): bigint | FeeError {
   const ownCap = feeCap === undefined ? undefined : unitsOf(feeCap, genesis);
   if (given === "badFee" || ownCap === "badFee") return "badFee";
   if (given !== undefined) return given > (ownCap ?? given) ? "feeAboveCap" : given;
-  const hidden = kind === "sealed" && request.isPadded === true ? (quote?.weights ?? []) : [];
+  const hidden = kind === "sealed" && request.isPadded === true && quote !== undefined ? hiddenWeightsOf(quote) : [];
   const slotGas = Math.min(CAP_GAS_PER_SLOT, Math.max(1, ...hidden.map((weight) => weight.gas)));
   const gas = Math.max(slots * slotGas, quote === undefined ? 0 : gasOf(operations, quote));
   const cost = (prices: PerDimension, used = gas): bigint => BigInt(costAt(prices, used, kind === "sealed" ? "sealed" : "open"));
@@ -70,12 +73,18 @@ export function offerFor(request: OfferRequest): bigint | FeeError {
   return min(cap, max(needed, affordable));
 }
 
+/** X28: the weights that a padded fee must not tell apart. With declared gas, paying for the heaviest operation would multiply the fee of
+ *  every order, so it hides only which of these kinds a slot has. */
+function hiddenWeightsOf({ weights, work }: FeeQuote): FeeQuote["weights"] {
+  return work === undefined ? weights : weights.filter(({ kind }) => PADDED_KINDS.includes(kind));
+}
+
 /** FE13: the gas of operations under a node's weights. */
-export function gasOf(operations: readonly Operation[], { weights }: Pick<FeeQuote, "weights">): number {
-  const heads = new Uint8Array(operations.length * OPERATION_BYTES);
-  // In the head of a long operation, `index` holds the module and the operation's number.
-  for (const [slot, { kind, index }] of operations.entries()) heads.set([kind, 0, index & 0xff, index >> 8], slot * OPERATION_BYTES);
-  return gasOfSlots(heads, 0, heads.length, weightsOf(weights));
+export function gasOf(
+  operations: readonly Operation[],
+  { weights, furtherWeights = [] }: Pick<FeeQuote, "weights" | "furtherWeights">,
+): number {
+  return gasOfOperations(operations, weightsOf([...weights, ...furtherWeights], { hasGasSlots: true }));
 }
 
 /** What the chain id vouches for: the floors of the genesis plan or the fixed fees, whichever are higher, and at least 1. */

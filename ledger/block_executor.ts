@@ -15,7 +15,7 @@ import {
 import { assert } from "../types/assert.ts";
 import { concatBytes, toHex } from "../types/bytes.ts";
 import { type HashColumn, hashesOf } from "../types/collections/hash_column.ts";
-import { fixedPrices } from "../types/fees/prices.ts";
+import { BLOCK_GAS_MAX, fixedPrices } from "../types/fees/prices.ts";
 import type { ChainParameters } from "../types/genesis.ts";
 import type { AccountId, StateRoot } from "../types/ids.ts";
 import { EVENTS_DEPTH, RECEIPTS_DEPTH } from "../types/markets/market_proof.ts";
@@ -43,6 +43,7 @@ import { NOT_RUN, TransactionExecutor } from "./transactions/transaction_executo
 import { TransactionReader } from "./transactions/transaction_reader.ts";
 import { revisionAt } from "./upgrades/revision_step.ts";
 import { Upgrades } from "./upgrades/upgrades.ts";
+import { type BlockWork, fixedWorkOf, NO_WORK } from "./work/block_work.ts";
 
 const NO_BYTES = new Uint8Array(0);
 
@@ -53,6 +54,8 @@ export class BlockExecutor {
   readonly upgrades: Upgrades;
   readonly terms: CostTerms;
   readonly urgency: UrgencyReader;
+  /** Of the last block that this executor has run. */
+  work: BlockWork = NO_WORK;
   readonly #state: LedgerState;
   readonly #groups: GroupExecutor;
 
@@ -64,7 +67,7 @@ export class BlockExecutor {
     dispatch.start(state.modules);
     this.dispatch = dispatch;
     runtime.changedValidators = () => dispatch.queries.candidates?.().validators;
-    const meter = new FeeMeter({ runtime, dispatch }, fixedPrices(parameters));
+    const meter = new FeeMeter({ state, runtime, dispatch }, fixedPrices(parameters));
     runtime.meter = meter;
     const terms = { state, parameters, dispatch, runtime, meter };
     this.terms = terms;
@@ -78,7 +81,7 @@ export class BlockExecutor {
     this.#groups = new GroupExecutor({ state, runtime, executor: this.transactions, feeAsset: parameters.feeAsset });
     dispatch.queries.fees = (transaction) => feesOf(transaction, terms);
     dispatch.queries.priceRises = () => meter.rises;
-    dispatch.queries.gasCounter = () => gasCounterOf(meter.weights);
+    dispatch.queries.gasCounter = () => gasCounterOf(meter);
     dispatch.queries.spending = (transaction) => spendingOf(transaction, terms);
     dispatch.queries.nonceWindow = () => NONCE_WINDOW;
     dispatch.queries.hidesSpending = (transaction) => hidesSpending(transaction, terms);
@@ -120,18 +123,25 @@ export class BlockExecutor {
     runtime.keySharing = block.keySharing;
     runtime.runHooks("beginBlock");
     runtime.keySharing = undefined;
-    executor.begin(block);
+    const { work } = runtime.frame;
+    const used = new Float64Array(block.transactions.length);
+    executor.begin(block, work.isOn ? fixedWorkOf(block) : 0);
     this.dispatch.reader.loadNone();
     runtime.runHooks("beforeTransactions");
     if (built !== undefined && fees !== undefined) executor.setRecipient(fees.beginBuilt(built, block));
-    const lane = this.#executeLane(block);
+    work.beginLane();
+    const lane = this.#executeLane(block, used);
+    const beforeBundle = work.spent;
     if (built !== undefined) fees?.beginOpen();
     const bundle = block.bundle && this.#groups.runBundle(block.bundle);
-    const outcomes = this.#executeTail(block.transactions, lane);
+    const bundleWork = work.spent - beforeBundle;
+    work.beginTail();
+    const outcomes = this.#executeTail(block.transactions, lane, used);
     const paid = built && fees?.endBuilt();
     for (const module of hooks) module.endBlock?.(block);
     runtime.runHooks("endBlock");
     runtime.runHooks("afterBlock");
+    this.work = { transactions: used, bundle: bundleWork, hooks: this.#hookWork() };
     executor.meter.endBlock();
     const declared = runtime.finishBlock();
     applyFailures(outcomes, this.dispatch.routing.router?.failures() ?? []);
@@ -159,6 +169,12 @@ export class BlockExecutor {
     if (opened.length > 0) this.dispatch.start(this.#state.modules);
   }
 
+  #hookWork(): BlockWork["hooks"] {
+    const { hooks } = this.runtime.frame.work;
+    const worked = [...this.#state.modules, ...this.#state.tree.modules].filter(({ api }) => hooks[api.id] !== 0);
+    return Object.fromEntries(worked.map(({ api }) => [api.name, hooks[api.id] as number]));
+  }
+
   #expireDue(timeMs: number): void {
     const state = this.#state;
     for (let count = 0; count < state.limits.expiriesPerBlockMax; count++) {
@@ -169,7 +185,7 @@ export class BlockExecutor {
   }
 
   /** L14, L15: the whole sealed lane is charged before any content runs, so no content changes who can pay. */
-  #executeLane({ transactions, opened }: ExecutableBlock): readonly Outcome[] {
+  #executeLane({ transactions, opened }: ExecutableBlock, used: Float64Array): readonly Outcome[] {
     assert(opened.length <= transactions.length, "L14: nothing was opened that is not in the block");
     const lane = transactions.slice(0, opened.length);
     assert(
@@ -177,27 +193,35 @@ export class BlockExecutor {
       "L14: what was opened stands first in the block",
     );
     const executor = this.transactions;
+    const { work } = this.runtime.frame;
+    const gasMax = work.isOn ? Math.floor(BLOCK_GAS_MAX / lane.length) : Number.POSITIVE_INFINITY;
     const charged = lane.map((transaction) => executor.charge(transaction));
     return lane.map((transaction, index) => {
       const code = charged[index] as TransactionCodeName;
       if (code !== "ok") return NOT_RUN[code];
       this.#advance(index);
-      return executor.executeOpened(transaction, opened[index] as OpenResult);
+      const before = work.spent;
+      const outcome = executor.executeOpened(transaction, opened[index] as OpenResult, gasMax);
+      used[index] = work.spent - before;
+      return outcome;
     });
   }
 
   /** Executes what follows the lane, and returns the outcomes of both. SP7: an open transaction that is not an object does not become one. */
-  #executeTail(transactions: ExecutableTransactions, lane: readonly Outcome[]): Outcome[] {
+  #executeTail(transactions: ExecutableTransactions, lane: readonly Outcome[], used: Float64Array): Outcome[] {
+    const { work } = this.runtime.frame;
     const executor = this.transactions;
     const outcomes = [...lane];
     const span: Span = { bytes: NO_BYTES, start: 0, end: 0 };
     let hashes: HashColumn | undefined;
     for (let position = lane.length, { length } = transactions; position < length; position++) {
       this.#advance(position);
+      const before = work.spent;
       if (transactions.locate?.(position, span) === true && span.bytes[span.start] === TRANSACTION_KINDS.open) {
         hashes ??= hashesOf(transactions);
         outcomes.push(executor.executeOpen(span, hashes, position));
       } else outcomes.push(executor.outcomeOf(transactions.at(position) as ParsedTransaction));
+      used[position] = work.spent - before;
     }
     return outcomes;
   }

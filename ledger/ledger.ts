@@ -81,7 +81,7 @@ export function createLedgerWithLimits(options: LedgerOptions, limits: LedgerLim
   if (genesis.plan !== undefined) executor.upgrades.applyGenesisPlan(genesis.plan);
   state.assertConserved();
   let root = toHex<StateRoot>(state.root());
-  const reads = createLedgerQueries(() => ({ state, root, meter: executor.terms.meter }), parameters.feeAsset);
+  const reads = createLedgerQueries(() => ({ state, root, meter: executor.terms.meter, work: executor.work }), parameters.feeAsset);
   let audit: (() => void) | undefined;
   const takesSealed = parameters.sealingSuite !== SEALING_SUITES.none;
 

@@ -1,5 +1,6 @@
 /** The reads and proofs that the ledger's `query` answers beside the engine's `Queries` (L29). None of them changes the state. */
 
+import type { OperationWeight } from "../types/fees/gas.ts";
 import type { GenesisAsset } from "../types/genesis.ts";
 import type { AccountId, StateRoot } from "../types/ids.ts";
 import type { FeeMeter } from "./fees/fee_meter.ts";
@@ -10,6 +11,13 @@ import { decodeAccountRecord } from "./proofs/account_proof.ts";
 import { type AccountAnswer, queryAccount, readAccount } from "./proofs/account_query.ts";
 import { type FrozenAccounts, freezeAccounts } from "./proofs/frozen_accounts.ts";
 import type { TableSize } from "./tables/table_sizes.ts";
+import type { BlockWork } from "./work/block_work.ts";
+
+export interface GasSchedule {
+  readonly weights: readonly OperationWeight[];
+  /** GW4: whether a movement of money may cost work. */
+  readonly recordsMovements: boolean;
+}
 
 export interface LedgerQueries {
   account(key: { readonly account: AccountId; readonly asset: number }): Omit<AccountAnswer, "proof">;
@@ -30,11 +38,15 @@ export interface LedgerQueries {
   /** FE2: the prices of the next block, and the use of the last. Undefined on a chain with fixed fees. */
   tariff(): TariffReading | undefined;
   tableSizes(): readonly TableSize[];
+  /** GW1: the gas of operations in the next block. Undefined before revision 1. */
+  gasSchedule(): GasSchedule | undefined;
+  /** The counted work of the last block that this ledger has executed since it was opened or restored. */
+  work(): BlockWork;
 }
 
 /** `current` returns the state after the last executed block, which a restore replaces. */
 export function createLedgerQueries(
-  current: () => { readonly state: LedgerState; readonly root: StateRoot; readonly meter: FeeMeter },
+  current: () => { readonly state: LedgerState; readonly root: StateRoot; readonly meter: FeeMeter; readonly work: BlockWork },
   feeAsset: number,
 ): LedgerQueries {
   return {
@@ -57,6 +69,11 @@ export function createLedgerQueries(
     },
     historyEdge: () => current().state.history?.edge(),
     tariff: () => current().meter.reading,
+    gasSchedule() {
+      const { meter, state } = current();
+      return meter.isPriced ? { weights: meter.weightList, recordsMovements: state.accounts.journal !== undefined } : undefined;
+    },
+    work: () => current().work,
     tableSizes: () => current().state.tableSizes(),
   };
 }

@@ -216,7 +216,11 @@ export interface BidderChange {
 }
 
 /** FF13: it keeps the weights of the state that it was taken from. */
-export type GasCounter = (transaction: ParsedTransaction) => number;
+export interface GasCounter {
+  (transaction: ParsedTransaction): number;
+  /** GW6: the same for a plain transaction where it lies. */
+  readonly inPlace?: ((bytes: Uint8Array, start: number, end: number) => number) | undefined;
+}
 
 /** What groups would do if they ran now, one after the other. */
 export interface Simulation {
@@ -288,7 +292,7 @@ export interface Queries {
   nonceWindow(): number;
   /** FE3: a number that grows whenever a waiting offer may have ceased to cover the present prices. */
   priceRises(): number;
-  /** FE13: the gas of an open transaction. Undefined while no operation has more gas than slots: a block's bytes then bound its gas. */
+  /** FE13, GW7: what an open transaction takes of a block's gas. Undefined while no operation has more gas than slots: a block's bytes then bound its gas. */
   gasCounter(): GasCounter | undefined;
   /** The account's bond and terms as a bidder for blocks. Undefined: it is not registered. */
   bidder(account: AccountId): Builder | undefined;

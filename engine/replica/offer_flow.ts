@@ -1,8 +1,9 @@
 /** Offers and gas on a chain whose prices move (FE3, FE4, FE13): what the pools may keep, and how much gas a block may hold. */
 
-import type { GasCounter, OfferRule, ParsedTransaction } from "../../types/application.ts";
+import type { ExecutableTransactions, GasCounter, OfferRule, ParsedTransaction } from "../../types/application.ts";
 import { BLOCK_GAS_MAX } from "../../types/fees/prices.ts";
-import { BELOW_PRICES } from "../../types/fees/refusals.ts";
+import { isBelowPrices } from "../../types/fees/refusals.ts";
+import type { Span } from "../../types/transactions/plain.ts";
 import type { UrgentPool } from "../mempool/urgent_pool.ts";
 import type { Context } from "./context.ts";
 import { keepDropped } from "./sealing/list_flow.ts";
@@ -24,14 +25,14 @@ export function dropUnderpriced(context: Context): void {
   for (const each of sealing === undefined ? [pool] : [pool, sealing.pool]) {
     for (const transaction of [...each.transactions()]) {
       const checked = application.check(transaction, 0n, offerRuleOf(urgent, transaction));
-      if (checked.ok || checked.refusal !== BELOW_PRICES) continue;
+      if (checked.ok || !isBelowPrices(checked.refusal)) continue;
       if (carried.has(transaction.hash)) {
         blocks.repricedAt = undefined;
         continue;
       }
       each.remove([transaction.hash]);
       keepDropped(context, transaction);
-      context.outbox.effects.push({ type: "dropped", hash: transaction.hash, refusal: BELOW_PRICES });
+      context.outbox.effects.push({ type: "dropped", hash: transaction.hash, refusal: checked.refusal });
     }
   }
 }
@@ -49,8 +50,18 @@ export function createGasBudget(gasOf: GasCounter | undefined, blocks = 1): ((tr
   };
 }
 
-/** FE13: whether the open transactions among these fit the gas of a block. */
-export function fitsBlockGas(gasOf: GasCounter | undefined, transactions: { slice(): readonly ParsedTransaction[] }): boolean {
-  const take = createGasBudget(gasOf);
-  return take === undefined || transactions.slice().every(take);
+/** FE13: whether the open transactions among these fit the gas of a block. GW6: a row does not become an object. */
+export function fitsBlockGas(gasOf: GasCounter | undefined, transactions: ExecutableTransactions): boolean {
+  if (gasOf === undefined) return true;
+  const { inPlace } = gasOf;
+  const span: Span = { bytes: new Uint8Array(0), start: 0, end: 0 };
+  let gas = 0;
+  for (let position = 0; position < transactions.length; position++) {
+    if (inPlace !== undefined && transactions.locate?.(position, span) === true) gas += inPlace(span.bytes, span.start, span.end);
+    else {
+      const transaction = transactions.at(position) as ParsedTransaction;
+      if (transaction.sealed === undefined) gas += gasOf(transaction);
+    }
+  }
+  return gas <= BLOCK_GAS_MAX;
 }

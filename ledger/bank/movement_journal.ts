@@ -1,9 +1,11 @@
 /** MK27: the posted movements of watched accounts in the block under way, under the undo log. A chain without statements has no journal. */
 
+import { MOVEMENT_WORK } from "../../types/fees/work.ts";
 import type { AccountId, TransactionHash } from "../../types/ids.ts";
 import { ACCOUNT, ACCOUNT_FLAG_WATCHED, idText } from "../tables/record_layout.ts";
 import { type RecordTable, recordOffset } from "../tables/record_table.ts";
 import type { Undoable, UndoLog } from "../tables/undo_log.ts";
+import type { WorkMeter } from "../work/work_meter.ts";
 import { readAmount } from "./amounts.ts";
 
 /** posted: a pending transfer was posted. other: deposits, rent, the rest of a closed account, and whatever a module takes or pays. */
@@ -30,12 +32,14 @@ export class MovementJournal implements Undoable {
   running: Source | undefined;
   readonly #table: RecordTable;
   readonly #undo: UndoLog;
+  readonly #work: Pick<WorkMeter, "add">;
   #movements: Movement[] = [];
   #kind: MovementKind = "other";
   #source: Source | undefined;
   #reference = 0;
 
-  constructor(accounts: RecordTable, undo: UndoLog) {
+  constructor(accounts: RecordTable, undo: UndoLog, work: Pick<WorkMeter, "add">) {
+    this.#work = work;
     this.#table = accounts;
     this.#undo = undo;
   }
@@ -72,6 +76,7 @@ export class MovementJournal implements Undoable {
   #append(side: { readonly slot: number; readonly other: number; readonly isCredit: boolean; readonly amount: bigint }): void {
     const { slot, other, isCredit, amount } = side;
     if (amount === 0n) return;
+    this.#work.add(MOVEMENT_WORK);
     const table = this.#table;
     this.#undo.saveAction(this, 0, this.#movements.length);
     this.#movements.push({

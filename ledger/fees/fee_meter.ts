@@ -1,14 +1,26 @@
-/** Prices transactions on a chain with the fees module, and counts what a block uses. It is never asked on a chain with fixed fees.
+/** Knows the gas of transactions, prices them on a chain with the fees module, and counts what a block uses there.
  *  FE3 an open transaction pays the block's prices or its whole offer, whichever is less. FE4 a sealed one is priced by its gas limit.
  *  FE5 only the floors can go to a builder. FE6 operations of urgent kinds need offer only the floors. */
 
-import type { OfferRule } from "../../types/application.ts";
+import type { OfferRule, Refusal } from "../../types/application.ts";
 import { assert } from "../../types/assert.ts";
-import { gasOfSlots, type OperationWeight, type Weights, weightsOf } from "../../types/fees/gas.ts";
-import { type BlockUse, costAt, FEE_DIMENSIONS, type PerDimension, USE_SCALE } from "../../types/fees/prices.ts";
+import { declaredWeightsOf, gasOfSlots, type OperationWeight, type Weights, weightsOf } from "../../types/fees/gas.ts";
+import {
+  BLOCK_GAS_MAX,
+  type BlockUse,
+  costAt,
+  FEE_DIMENSIONS,
+  LOWEST_BLOCKS,
+  type PerDimension,
+  USE_SCALE,
+} from "../../types/fees/prices.ts";
+import { BELOW_PRICES, belowGasOf, TOO_MUCH_GAS } from "../../types/fees/refusals.ts";
 import { HOOK_STEP, resolveWeight } from "../../types/fees/weight_list.ts";
+import { TRANSACTION_GAS, WORK_PER_GAS } from "../../types/fees/work.ts";
+import { changesOf } from "../../types/revisions.ts";
 import { HUB, SHARDS_MAX } from "../../types/shards/limits.ts";
 import { OPERATION_BYTES } from "../../types/transactions/transaction.ts";
+import type { LedgerState } from "../ledger_state.ts";
 import type { Callee } from "../modules/callbacks.ts";
 import type { Dispatch } from "../modules/dispatch.ts";
 import { FEE_LIMIT } from "../modules/limits.ts";
@@ -16,11 +28,18 @@ import type { ModuleRuntime } from "../modules/runtime.ts";
 import { hasUrgentKinds } from "../modules/urgent_kinds.ts";
 import { PAYLOAD } from "../transactions/transaction_bytes.ts";
 import type { TransactionReader } from "../transactions/transaction_reader.ts";
+import { revisionAt } from "../upgrades/revision_step.ts";
 import { PRICING_CALLBACKS, type PricingCallbacks, type Tariff, type TariffReading } from "./tariff.ts";
 
 const SLOTS_AT = 4 * PAYLOAD.operations;
 const noUse = () => ({ transaction: 0, gas: 0, sealed: 0, hookGas: 0, handlerGas: 0, urgentTransaction: 0, urgentGas: 0 });
 type Counts = ReturnType<typeof noUse>;
+
+interface Parts {
+  readonly state: LedgerState;
+  readonly runtime: ModuleRuntime;
+  readonly dispatch: Dispatch;
+}
 
 export class FeeMeter {
   /** Whether the fees module is active. */
@@ -33,14 +52,17 @@ export class FeeMeter {
   gas = 0;
   floorCost = 0;
   cost = 0;
-  weights: Weights = new Map();
+  weights: Weights = weightsOf([]);
+  weightList: readonly OperationWeight[] = [];
+  /** GW1: whether operations have their declared gas. */
+  isPriced = false;
   readonly #fixed: PerDimension;
   readonly #reader: TransactionReader;
   readonly #slots: Uint8Array;
-  readonly #parts: { readonly runtime: ModuleRuntime; readonly dispatch: Dispatch };
+  readonly #parts: Parts;
   #callee: Callee<PricingCallbacks> | undefined;
   #tariff: Tariff | undefined;
-  #weightList: readonly OperationWeight[] = [];
+  #hasRun = false;
   #stepWeights: ReadonlyMap<number, number> = new Map();
   #isBuilt = false;
   #counts = noUse();
@@ -51,7 +73,7 @@ export class FeeMeter {
   /** The part of its cost that the running transaction has paid, in thousandths. */
   #part = USE_SCALE;
 
-  constructor(parts: { readonly runtime: ModuleRuntime; readonly dispatch: Dispatch }, fixed: PerDimension) {
+  constructor(parts: Parts, fixed: PerDimension) {
     this.#parts = parts;
     this.#fixed = fixed;
     this.#reader = parts.dispatch.reader;
@@ -60,13 +82,18 @@ export class FeeMeter {
 
   /** Call when the active modules have changed. */
   install(): void {
-    const { runtime } = this.#parts;
+    const { runtime, state } = this.#parts;
     this.#callee = runtime.calleeOf<PricingCallbacks>(PRICING_CALLBACKS);
-    if (this.#callee === undefined) return;
-    const named = this.#callee.callbacks.weights;
+    this.isPriced = state.changes.pricedWork;
+    const named = this.#callee?.callbacks.weights ?? [];
     const active = runtime.instances.map(({ stored }) => stored.api);
-    this.#weightList = named.flatMap((weight) => resolveWeight(weight, active) ?? []);
-    this.weights = weightsOf(this.#weightList);
+    const raised = named.flatMap((weight) => resolveWeight(weight, active) ?? []);
+    // GW1: a module with a legacy placement counts whether it is open or not, since nodes open it at different times.
+    const legacy = state.options.modules.flatMap(({ api }) => (api.legacy === undefined ? [] : [api]));
+    this.weightList = this.isPriced ? declaredWeightsOf([...legacy, ...active], raised) : raised;
+    this.weights = weightsOf(this.weightList, { hasGasSlots: this.isPriced });
+    if (this.isPriced && this.#hasRun) this.rises++;
+    if (this.#callee === undefined) return;
     const stepWeightOf = (module: string): number => named.find(({ owner, name }) => owner === module && name === HOOK_STEP)?.gas ?? 1;
     this.#stepWeights = new Map(active.map(({ id, name }) => [id, stepWeightOf(name)]));
     this.isOn = true;
@@ -76,12 +103,13 @@ export class FeeMeter {
 
   /** Undefined on a chain with fixed fees. */
   get reading(): TariffReading | undefined {
-    return this.#tariff && { ...this.#tariff, weights: this.#weightList, use: this.#lastUse, handlerGas: this.#lastHandlerGas };
+    return this.#tariff && { ...this.#tariff, weights: this.weightList, use: this.#lastUse, handlerGas: this.#lastHandlerGas };
   }
 
   /** Forgets what dry runs have counted. */
   beginBlock({ isBuilt }: { readonly isBuilt: boolean }): void {
     this.#isBuilt = isBuilt;
+    this.#hasRun = true;
     this.#counts = noUse();
     this.#shardGas.fill(0);
   }
@@ -89,6 +117,9 @@ export class FeeMeter {
   /** FE2: reports the block's use, and reads the prices of the next block. */
   endBlock(): void {
     if (this.#callee === undefined) return;
+    // GW9. The first entry has the work outside hooks.
+    const hookWork = this.#parts.runtime.frame.work.hooks.subarray(1).reduce((sum, work) => sum + work, 0);
+    this.#counts.hookGas += (USE_SCALE / WORK_PER_GAS) * hookWork;
     const onHub = this.#shardGas.reduce((left, gas) => left - gas, this.#counts.gas);
     // SH14: only the busiest shard's gas raises prices.
     const use = useOf({ ...this.#counts, gas: Math.max(onHub, ...this.#shardGas) });
@@ -106,10 +137,46 @@ export class FeeMeter {
     };
   }
 
-  /** Prices the transaction in the reader. */
-  quote(): void {
-    const { operationCount, hasSlots, isSealed } = this.#reader;
-    this.quoteGas(hasSlots ? this.#gasOfSlots() : operationCount, operationCount, isSealed ? "sealed" : "open");
+  /** The gas of the transaction in the reader. For a sealed one it is the gas limit until the content is loaded. */
+  gasOfLoaded(): number {
+    const { operationCount, hasSlots, isSealed, kind } = this.#reader;
+    if (hasSlots) return this.#gasOfSlots();
+    return isSealed ? operationCount : Math.max(operationCount, this.weights.transactions[kind] as number);
+  }
+
+  /** L2, FE3: what the transaction in the reader pays if it is open and has this gas. It is above the offer only if that is refused. */
+  feeOf(gas: number, rule: OfferRule): number {
+    const { operationCount, isSealed, feeMax: offer } = this.#reader;
+    if (!this.isOn) {
+      const fee = this.fixedFee(gas, operationCount);
+      return offer < fee && rule === "ordered" && this.isInGrace(offer, operationCount) ? offer : fee;
+    }
+    this.quoteGas(gas, operationCount, isSealed ? "sealed" : "open");
+    return this.isCovered(offer, rule) ? Math.min(offer, this.cost) : this.cost;
+  }
+
+  /** The refusal of admission that depends on gas or prices, if any, for the transaction that `feeOf` has priced last. */
+  refusalOf(code: "ok" | "feeTooLow", gas: number): Refusal | undefined {
+    if (gas + (this.isPriced ? TRANSACTION_GAS : 0) > BLOCK_GAS_MAX && (this.isPriced || code === "ok")) return TOO_MUCH_GAS;
+    if (code === "ok") return undefined;
+    const { operationCount, feeMax: offer } = this.#reader;
+    const isBelowFloors = this.isPriced && gas > operationCount && (!this.isOn || offer < this.floorCost);
+    if (isBelowFloors) return belowGasOf({ gas, cost: this.isOn ? this.cost : this.fixedFee(gas, operationCount) });
+    return this.isOn ? BELOW_PRICES : undefined;
+  }
+
+  /** L2: the fee with fixed prices. */
+  fixedFee(gas: number, slots: number): number {
+    const fee = this.#fixed.transaction + this.#fixed.gas * gas;
+    return this.#parts.runtime.price(gas > slots ? Math.min(fee, FEE_LIMIT - 1) : fee, slots);
+  }
+
+  /** GW1: whether the next block is among the first 128 with declared gas, and the offer covers the slots at the floors. */
+  isInGrace(offer: number, slots: number): boolean {
+    const { tree, meta } = this.#parts.state;
+    if (!this.isPriced || changesOf(revisionAt(tree.step, Math.max(0, meta.height + 1 - LOWEST_BLOCKS))).pricedWork) return false;
+    const cost = costAt(this.#tariff?.floors ?? this.#fixed, slots, this.#reader.isSealed ? "sealed" : "open");
+    return offer >= this.#parts.runtime.price(Math.min(cost, FEE_LIMIT - 1), slots);
   }
 
   /** MK14: the hooks `price` change the cost at the floors, and the surcharge is added to that. */
@@ -139,9 +206,9 @@ export class FeeMeter {
 
   /** FE4: counts the sealed transaction in the reader by its gas limit, or by the gas of its content if that is more and may run. Returns
    *  false if the fee does not cover that gas. */
-  countSealed(gasLimit: number): boolean {
-    const { feeMax: fee, hasSlots } = this.#reader;
-    const contentGas = hasSlots ? this.#gasOfSlots() : 0;
+  countSealed(gasLimit: number, contentGas: number): boolean {
+    const { feeMax: fee } = this.#reader;
+    if (!this.isOn) return contentGas <= gasLimit || fee >= this.fixedFee(contentGas, gasLimit) || this.isInGrace(fee, gasLimit);
     this.quoteGas(Math.max(gasLimit, contentGas), gasLimit, "sealed");
     const mayRun = contentGas <= gasLimit || fee >= this.#lowestCost() || this.#coversEarlierFloors(fee);
     if (!mayRun) this.quoteGas(gasLimit, gasLimit, "sealed");
@@ -189,8 +256,9 @@ export class FeeMeter {
   /** FE15. */
   #coversEarlierFloors(offer: number): boolean {
     const { earlierFloors } = this.#tariff as Tariff;
-    if (earlierFloors === undefined) return false;
     const { operationCount, isSealed } = this.#reader;
+    if (this.isInGrace(offer, operationCount)) return true;
+    if (earlierFloors === undefined) return false;
     const cost = Math.min(costAt(earlierFloors, operationCount, isSealed ? "sealed" : "open"), FEE_LIMIT - 1);
     return offer >= this.#parts.runtime.price(cost, operationCount);
   }

@@ -3,7 +3,7 @@
 
 import { AssertionError } from "../../types/assert.ts";
 import type { AccountId } from "../../types/ids.ts";
-import type { RowRule } from "../../types/modules/costs.ts";
+import { costsIn, type RowRule } from "../../types/modules/costs.ts";
 import {
   type ApiOf,
   DeclarationError,
@@ -41,8 +41,9 @@ export interface HookContext<T extends Tables = Tables, E extends Named<Fields> 
   readonly tables: { readonly [K in keyof T]: ObjectTable<Values<T[K]["key"]>, Values<T[K]["value"]>> };
   readonly bank: ObjectBank;
   readonly emit: { readonly [K in keyof E]: (event: Values<E[K]>) => void };
-  /** The work that this call may still do, in about one unit for each record read or written. */
-  readonly work: { readonly left: number };
+  /** `left` is the work that this call may still do, in about one unit for each record read or written. `charge` counts computation, in
+   *  units of about 1 µs: call it before a long loop. */
+  readonly work: Pick<ModuleContext["work"], "left" | "charge">;
 }
 
 export interface OperationContext<T extends Tables = Tables, E extends Named<Fields> = Named<Fields>> extends HookContext<T, E> {
@@ -107,6 +108,10 @@ export interface ApplicationDeclaration<Name, T, O, E, Errors, Q, P> {
   /** For each error, what the sender can do about it. */
   readonly errors?: Errors;
   readonly queries?: Q;
+  /** The gas of each operation's worst ordinary case, from 1 to 16,384. One gas buys 8 work. 128 when left out. */
+  readonly gas?: { readonly [K in keyof NoInfer<O>]?: number };
+  /** The work of `beginBlock` and `endBlock` together in one block, up to 262,144. When left out, each has 65,536. */
+  readonly hookWork?: number;
 }
 
 /** A client takes it as it takes any module's declaration. */
@@ -115,9 +120,11 @@ export type DefinedApplication<A extends ModuleApi = ModuleApi> = A & {
   readonly previous: DefinedApplication | undefined;
 };
 
+/** GW9: how far a hook may go beyond `hookWork`, to finish what it has begun. */
+const STEP_WORK = 1_024;
 const HOOKS = ["activate", "beginBlock", "endBlock", "liabilities"] as const;
 const SECTIONS = ["tables", "operations", "events", "errors", "queries"] as const;
-const KEYS = ["id", "name", "version", "previous", ...SECTIONS, "rows", "execute", "respond", "invariants", ...HOOKS];
+const KEYS = ["id", "name", "version", "previous", ...SECTIONS, "gas", "rows", "hookWork", "execute", "respond", "invariants", ...HOOKS];
 
 /** Defines an application from its tables, operations and handlers. Checks the declaration and its handlers. Throws a `DeclarationError`
  *  that names every mistake. */
@@ -166,7 +173,9 @@ export function applicationState(api: ModuleApi, handlers: ApplicationHandlers):
     const { tables, bank, emit, work } = module;
     const context = (): HookContext => ({ height: module.block.height, timeMs: module.block.timeMs, tables, bank, emit, work });
     const { execute, respond = {}, activate, beginBlock, endBlock, invariants = {}, liabilities } = handlers;
+    const hasHookWork = module.changes.pricedWork && costsIn(api).hookWork !== undefined;
     return {
+      ...(hasHookWork && { work: { beginBlock: STEP_WORK, endBlock: STEP_WORK } }),
       operations: mapValues(execute, (handler, name) =>
         decoded(
           module,

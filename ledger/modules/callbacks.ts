@@ -1,6 +1,8 @@
 /** MK18: how a module with a legacy placement calls back into a declared module, which may then use its tables, bank and events. */
 
 import { AssertionError } from "../../types/assert.ts";
+import type { ModuleApi } from "../../types/modules/declaration.ts";
+import type { LegacyWork } from "../work/module_work.ts";
 import type { BlockInfo } from "./context.ts";
 
 /** A callback has aborted or thrown. What it wrote is still there, so this halts the node unless an undo scope takes it back. */
@@ -28,4 +30,6 @@ export interface DeclaredModules {
   /** For a service, whose work counts for its caller (MK7). */
   readonly frame: { spend(work: number): void; spendToWrite(work: number): void; abort(code: number): never; readonly isHalted: boolean };
   readonly block: BlockInfo;
+  /** GW4, GW9: ask once, and keep it. */
+  workOf(api: ModuleApi): LegacyWork;
 }

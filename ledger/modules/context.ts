@@ -11,6 +11,7 @@ import type { KeySharing } from "../../types/sealing/key_holder.ts";
 import type { VerifyEd25519 } from "../../types/suites.ts";
 import type { ValidatorSetContext } from "../../types/votes/validator_set.ts";
 import type { UndoLog } from "../tables/undo_log.ts";
+import type { Work } from "../work/module_work.ts";
 
 /** The codes with which a movement of money can fail. */
 export type BankCodeName =
@@ -175,20 +176,20 @@ export interface ModuleContext<A extends ModuleApi = ModuleApi> {
   readonly changes: Changes;
   /** MK28: the result of the running operation's hook `verify`. It may take milliseconds, so ask after the cheap checks. */
   readonly isVerified: () => boolean;
-  /** Verifies a signature with the ledger's suite. It costs no work, so verify at most one for each slot that the operation has (UP4). */
+  /** Verifies a signature with the ledger's suite. From revision 1 on it costs 64 work (GW4). */
   readonly verifyEd25519: VerifyEd25519;
   /** MK44: whether `job`, a statement with its proof, holds. Ask once, after the cheap checks. `charge` records that the module's budget
    *  for verifying was used. It runs first, and again after the rollback if the operation fails. */
   readonly isProven: (job: Uint8Array, charge: () => void) => boolean;
   /** MK29: whether the module that issues this asset has stopped redeeming it. It costs no work. */
   readonly isSuspended: (asset: number) => boolean;
-  /** MK7: the work that the running handler or hook may still do. A loop in a hook stops before it is spent. */
-  readonly work: { readonly left: number };
+  readonly work: Work;
   /** For an index that the module keeps in memory: an action saved here is undone when the operation is rolled back. */
   readonly undo: Pick<UndoLog, "saveAction">;
   /** MK19: runs a step in an undo scope of its own. If it returns false, aborts or throws, it is taken back, the result is false, and the
-   *  handler or hook goes on. Its work stays spent. */
-  readonly attempt: (step: () => boolean) => boolean;
+   *  handler or hook goes on. Its work stays spent. GW9: a hook starts no step once `work.canStep` is false, unless it is a part of
+   *  another step or `cannotWait`. */
+  readonly attempt: (step: () => boolean, how?: { readonly cannotWait: boolean }) => boolean;
   /** MK19: operations of declared modules, which a hook can run with this module's account as their sender. */
   readonly operations: {
     /** Whether the operation passes the checks of MK4 up to `malformedArguments`. */

@@ -2,6 +2,7 @@
 
 import { type Queries, TRANSACTION_KINDS } from "../../types/application.ts";
 import { assert } from "../../types/assert.ts";
+import { GAS_KIND } from "../../types/fees/work.ts";
 import type { OpenModule } from "../ledger_state.ts";
 import { idWords } from "../tables/record_layout.ts";
 import type { Routing } from "../transactions/routing.ts";
@@ -45,7 +46,9 @@ export class Dispatch {
       this.#byName.set(api.name, hooks);
       this.hooks.push(hooks);
       const { operationKinds = [], transactionKinds = [] } = api.legacy ?? {};
-      const isKernels = operationKinds.some(isKernelOperation) || transactionKinds.some((kind) => kind <= TRANSACTION_KINDS.keygen);
+      const isKernels =
+        operationKinds.some((kind) => isKernelOperation(kind) || kind === GAS_KIND) ||
+        transactionKinds.some((kind) => kind <= TRANSACTION_KINDS.keygen);
       assert(!isKernels, "L27: no module claims the kernel's own kinds");
       for (const kind of operationKinds) claim(this.operations, kind, hooks.operations);
       for (const kind of transactionKinds) claim(this.transactions, kind, hooks.transactions?.get(kind));

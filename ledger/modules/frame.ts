@@ -6,11 +6,20 @@ import type { TransactionHash } from "../../types/ids.ts";
 import type { ModuleFailure } from "../../types/modules/event.ts";
 import { MODULE_CODES } from "../../types/modules/result_codes.ts";
 import { describeCode } from "../../types/transactions/result_codes.ts";
+import { WorkMeter } from "../work/work_meter.ts";
 import { discardPromise } from "./discard_promise.ts";
 import { BLOCK_FAILURES_MAX, FAILURE_LENGTH_MAX } from "./limits.ts";
 
 /** An operation may write and has a sender. A hook that may write has none. */
 export type Access = "read" | "write" | "operation";
+
+/** GW2, GW5: how the work of a call counts from revision 1 on. */
+export interface Metering {
+  readonly module: number;
+  readonly hasCache: boolean;
+  /** limited: the call ends where the allowance does. counted: it uses the allowance, and goes on beyond it. own: only its bound applies. */
+  readonly counts: "limited" | "counted" | "own";
+}
 
 /** A handler or hook, with what the kernel needs to call it. */
 export interface Callable<A = never, B = never, R = unknown> {
@@ -18,6 +27,7 @@ export interface Callable<A = never, B = never, R = unknown> {
   readonly name: string;
   readonly access: Access;
   readonly workMax: number;
+  readonly metering?: Metering | undefined;
   readonly run: (first: A, second: B) => R;
 }
 
@@ -32,6 +42,10 @@ export class Frame {
   /** Undefined between calls. */
   access: Access | undefined;
   workLeft = 0;
+  readonly work = new WorkMeter();
+  /** GW5: the running code has a cache, so nothing of MK7 counts. */
+  isCached = false;
+  #counts: Metering["counts"] = "own";
   /** After a call: 0 if it returned, otherwise the code of its abort, or `handlerFailed`. */
   code = 0;
   /** After a call that threw: the stack. */
@@ -52,6 +66,12 @@ export class Frame {
     this.access = callable.access;
     this.workLeft = callable.workMax;
     this.code = 0;
+    const { metering } = callable;
+    const { isCached, work } = this;
+    const counts = this.#counts;
+    this.isCached = metering?.hasCache === true;
+    this.#counts = metering?.counts ?? "own";
+    const owner = metering === undefined || metering.counts === "own" ? work.owner : work.claim(metering.module);
     let result: R | undefined;
     try {
       result = callable.run(first, second);
@@ -61,6 +81,9 @@ export class Frame {
       this.#contain(callable, error);
     } finally {
       this.access = undefined;
+      this.isCached = isCached;
+      this.#counts = counts;
+      work.owner = owner;
     }
     if (this.#fatal !== undefined) throw this.#fatal.error;
     return result;
@@ -76,7 +99,8 @@ export class Frame {
     }
     if (this.#fatal !== undefined) throw this.#fatal.error;
     const { code } = this;
-    if (code !== 0 && code !== MODULE_CODES.handlerFailed) this.report(owner, `a step was aborted with ${describeCode(code)}`);
+    if (code !== 0 && code !== MODULE_CODES.handlerFailed && !this.work.isExceeded)
+      this.report(owner, `a step was aborted with ${describeCode(code)}`);
     this.code = 0;
     return isKept && code === 0;
   }
@@ -124,7 +148,21 @@ export class Frame {
   /** Call before each read. */
   spend(work: number): void {
     if (this.access === undefined) throw new TypeError("tables, bank and events can be used only while a handler or hook runs");
-    if (this.code !== 0 || work > this.workLeft) this.abort(MODULE_CODES.workExceeded);
+    if (this.code !== 0) this.abort(MODULE_CODES.workExceeded);
+    if (!this.isCached) this.#count(work);
+  }
+
+  /** GW4: work that counts in a module with a cache too. */
+  charge(work: number): void {
+    if (this.access === undefined) return this.work.add(work);
+    if (this.code !== 0) this.abort(MODULE_CODES.workExceeded);
+    this.#count(work);
+  }
+
+  #count(work: number): void {
+    if (work > this.workLeft) this.abort(MODULE_CODES.workExceeded);
+    if (this.#counts === "counted") this.work.add(work);
+    else if (this.#counts === "limited" && !this.work.take(work)) this.abort(MODULE_CODES.workExceeded);
     this.workLeft -= work;
   }
 

@@ -3,6 +3,7 @@
 import { MODULE_CODES } from "../../types/modules/result_codes.ts";
 import { describeCode } from "../../types/transactions/result_codes.ts";
 import type { UndoLog } from "../tables/undo_log.ts";
+import { uncounted } from "../work/module_work.ts";
 import { CallbackFailure, type Callee } from "./callbacks.ts";
 import type { Callable, Frame } from "./frame.ts";
 import type { ModuleInstance } from "./module_instance.ts";
@@ -12,13 +13,17 @@ export class FramedCallee<Callbacks> implements Callee<Callbacks> {
   readonly #frame: Frame;
   readonly #undo: UndoLog;
   readonly #writing: Callable<(argument: never) => unknown, never>;
+  /** GW2: only a call with an undo scope can end where the allowance does. */
+  readonly #operating: Callable<(argument: never) => unknown, never>;
   readonly #reading: Callable<(argument: never) => unknown, never>;
 
-  constructor({ stored, callbacks, callbackWorkMax: workMax }: ModuleInstance, name: string, frame: Frame, undo: UndoLog) {
-    this.callbacks = callbacks[name] as Callbacks;
+  constructor({ stored, callbacks, callbackWorkMax: workMax, metering }: ModuleInstance, name: string, frame: Frame, undo: UndoLog) {
+    const own = callbacks[name] as object;
+    this.callbacks = (metering?.hasCache === true ? uncounted(own, frame) : own) as Callbacks;
     this.#frame = frame;
     this.#undo = undo;
-    this.#writing = { module: stored.api.name, name, access: "write", workMax, run: (body, argument) => body(argument) };
+    this.#operating = { module: stored.api.name, name, access: "write", workMax, metering, run: (body, argument) => body(argument) };
+    this.#writing = { ...this.#operating, metering: metering && { ...metering, counts: "counted" } };
     this.#reading = { ...this.#writing, access: "read" };
   }
 
@@ -31,7 +36,7 @@ export class FramedCallee<Callbacks> implements Callee<Callbacks> {
 
   operate<A>(body: (argument: A) => number, argument: A): number {
     this.#undo.open();
-    const result = this.#frame.call(this.#writing, body, argument as never);
+    const result = this.#frame.call(this.#operating, body, argument as never);
     const code = this.#frame.code || (result as number);
     if (code === 0) this.#undo.close();
     else this.#undo.rollBack();

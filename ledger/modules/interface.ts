@@ -91,7 +91,7 @@ export interface Hooks {
   admit?(operation: PendingOperation): boolean;
   /** The fee of a transaction of so many slots, given what the chain's parameters and earlier modules ask. Read-only. */
   price?(fee: number, slots: number): number;
-  /** Bounds that differ from WORK_DEFAULTS. */
+  /** Bounds that differ from WORK_DEFAULTS. From revision 1 on, the transaction's allowance replaces that of `operation` (GW2). */
   readonly work?: Partial<WorkBounds>;
 }
 

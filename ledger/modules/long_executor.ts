@@ -1,5 +1,6 @@
 /** Turns the slots of kinds 128 and 129 in the transaction reader into calls of a handler or of the kernel's plan operation (MK1 to MK4). */
 
+import { GAS_KIND } from "../../types/fees/work.ts";
 import type { TransactionHash } from "../../types/ids.ts";
 import { payloadBytesOf } from "../../types/modules/layout.ts";
 import { gatherPayload, hasReservedFlag, LONG_KINDS, LONG_PAYLOAD_BYTES_MAX, SLOT } from "../../types/modules/long_operation.ts";
@@ -45,6 +46,15 @@ export class LongExecutor {
     return this.#upgrades.hasPlan;
   }
 
+  /** GW3: the number of the transaction's slots, without a gas slot at its end. */
+  get actingCount(): number {
+    const count = this.#reader.operationCount;
+    const last = 4 * wordOf(count - 1);
+    if (!this.runtime.frame.work.isOn || count < 2 || this.#slots[last] !== GAS_KIND) return count;
+    // MK28: a gas slot that is linked to the operation could fail and take it back.
+    return ((this.#slots[last - OPERATION_BYTES + SLOT.flags] as number) & OPERATION_FLAG_LINKED) === 0 ? count - 1 : count;
+  }
+
   /** MK2: the slot behind the run that starts at `first`. */
   endOf(first: number): number {
     let end = first + 1;
@@ -79,7 +89,9 @@ export class LongExecutor {
     if (operation.prepaid !== undefined && !this.#isPrepaymentFinal()) return MODULE_CODES.vetoed;
     if (operation.prepaid !== undefined && !this.runtime.isPrepaid) return OPERATION_CODES.insufficientFunds;
     const refusal = this.runtime.hasAdmit ? this.#admit(LONG_KINDS.head, id, number, transaction) : 0;
-    return refusal || this.runtime.runOperation(instance, operation, this.#payloadWords, transaction);
+    if (refusal !== 0) return refusal;
+    if (operation.prepaid === undefined) return this.runtime.runOperation(instance, operation, this.#payloadWords, transaction);
+    return this.runtime.frame.work.withPrepaid(() => this.runtime.runOperation(instance, operation, this.#payloadWords, transaction));
   }
 
   /** MK14: asks the modules about the one-slot operation at word `at`. They see a copy, so they cannot change what is executed. */
@@ -127,7 +139,7 @@ export class LongExecutor {
 
   /** MK28: a run of so many slots is all of an open transaction that stands by itself. */
   #isAlone(slotCount: number): boolean {
-    return slotCount === this.#reader.operationCount && !this.#reader.isSealed && !this.runtime.isInGroup && !this.runtime.isInCall;
+    return slotCount === this.actingCount && !this.#reader.isSealed && !this.runtime.isInGroup && !this.runtime.isInCall;
   }
 
   /** MK37, MK39: the running transaction is charged for this operation, and nothing can take that back. */
@@ -158,7 +170,7 @@ export class LongExecutor {
   #submitPlan(length: number, slotCount: number): number {
     const decoded = signedPlanCodec.decode(this.#payload.slice(0, length));
     if (!decoded.ok) return MODULE_CODES.malformedArguments;
-    if (slotCount !== this.#reader.operationCount || this.runtime.isInCall) return PLAN_CODES.planNotAlone;
+    if (slotCount !== this.actingCount || this.runtime.isInCall) return PLAN_CODES.planNotAlone;
     const verdict = this.#upgrades.submit(decoded.value);
     return verdict === "ok" ? OPERATION_CODES.ok : PLAN_CODES[verdict];
   }

@@ -7,10 +7,11 @@ import type { ModuleApi, Values } from "../../types/modules/declaration.ts";
 import type { KeyHolder } from "../../types/sealing/key_holder.ts";
 import type { Movement } from "../bank/movement_journal.ts";
 import { idText } from "../tables/record_layout.ts";
+import { attemptOf, meteringOf, verifierOf, workOf } from "../work/module_work.ts";
 import type { VerifyHook } from "./certificates.ts";
 import type { BlockInfo, EncodedOperation, ModuleContext } from "./context.ts";
 import type { EventLog } from "./event_log.ts";
-import type { Access, Callable } from "./frame.ts";
+import type { Access, Callable, Metering } from "./frame.ts";
 import type { Handlers, Migration, ModuleState, PendingOperation, WorkBounds } from "./interface.ts";
 import { LayoutWords } from "./layout_words.ts";
 import { WORK_DEFAULTS } from "./limits.ts";
@@ -49,6 +50,8 @@ export interface ModuleInstance {
   readonly invariants: Handlers["invariants"];
   readonly callbacks: Readonly<Record<string, object>>;
   readonly callbackWorkMax: number;
+  /** Of its operations and block hooks. Undefined before revision 1. */
+  readonly metering: Metering | undefined;
   /** What an operation may return. */
   readonly codes: ReadonlySet<unknown>;
   /** By operation number. */
@@ -92,22 +95,30 @@ export function instantiate(
   const context = contextOf(stored, environment, deposits);
   const handlers: Handlers = create({ ...services, ...context });
   for (const table of deposits) table?.takeHook(handlers.fullness);
-  const work: WorkBounds = { ...WORK_DEFAULTS, ...handlers.work };
-  for (const [name, bound] of Object.entries(work)) {
+  const declared: WorkBounds = { ...WORK_DEFAULTS, ...handlers.work };
+  for (const [name, bound] of Object.entries(declared)) {
     if (!Number.isSafeInteger(bound) || bound < 0) throw new TypeError(`${api.name}: the bound work.${name} must be a whole number`);
   }
+  const { work, metering, own } = meteringOf(api, declared, context.changes);
 
-  function callableOf(owner: object | undefined, name: string, access: Access, workMax: number): Callable<unknown, unknown> {
+  function callableOf(
+    owner: object | undefined,
+    name: string,
+    access: Access,
+    workMax: number,
+    how?: Metering,
+  ): Callable<unknown, unknown> {
     const run = (owner as Readonly<Record<string, unknown>> | undefined)?.[name];
     if (typeof run !== "function") {
       throw new TypeError(`${api.name} has no handler for ${name}; \`implement\` returns handlers under "operations" and "queries"`);
     }
-    return { module: api.name, name, access, workMax, run: run.bind(owner) as Callable<unknown, unknown>["run"] };
+    return { module: api.name, name, access, workMax, metering: how, run: run.bind(owner) as Callable<unknown, unknown>["run"] };
   }
   const hookOf = (
     name: Exclude<keyof WorkBounds, "operation" | "query" | "urgent" | "callback">,
     access: Access,
-  ): Callable<unknown, unknown> | undefined => handlers[name] && callableOf(handlers, name, access, work[name]);
+  ): Callable<unknown, unknown> | undefined =>
+    handlers[name] && callableOf(handlers, name, access, work[name], name === "beginBlock" || name === "endBlock" ? metering : own);
 
   return {
     stored,
@@ -118,17 +129,18 @@ export function instantiate(
     tenancy: isPrivileged === true ? handlers.tenancy : undefined,
     callbacks: handlers.callbacks ?? {},
     callbackWorkMax: work.callback,
+    metering,
     codes: new Set(Object.values(context.codes)),
     operations: Object.values(api.operations).map((layout) => {
       const { name } = layout;
       const verify = Object.hasOwn(handlers.verify ?? {}, name) ? handlers.verify?.[name] : undefined;
       const proofOwner = handlers.withProof?.includes(name) === true ? { name: api.name, verifyProof } : undefined;
       return {
-        ...callableOf(handlers.operations, name, "operation", work.operation),
+        ...callableOf(handlers.operations, name, "operation", work.operation, metering),
         input: new LayoutWords(layout, name),
         urgent: Object.hasOwn(handlers.urgent ?? {}, name) ? callableOf(handlers.urgent, name, "read", work.urgent) : undefined,
-        prepaid: Object.hasOwn(handlers.prepaid ?? {}, name) ? callableOf(handlers.prepaid, name, "read", work.price) : undefined,
-        free: Object.hasOwn(handlers.free ?? {}, name) ? callableOf(handlers.free, name, "read", work.urgent) : undefined,
+        prepaid: Object.hasOwn(handlers.prepaid ?? {}, name) ? callableOf(handlers.prepaid, name, "read", work.price, own) : undefined,
+        free: Object.hasOwn(handlers.free ?? {}, name) ? callableOf(handlers.free, name, "read", work.urgent, own) : undefined,
         verify,
         proofOwner,
         mustBeAlone: verify !== undefined || proofOwner !== undefined,
@@ -138,10 +150,10 @@ export function instantiate(
     activate: hookOf("activate", "write"),
     rebuild: hookOf("rebuild", "read"),
     beginBlock: hookOf("beginBlock", "write"),
-    beforeTransactions: hostsPrograms === true ? callableOf(handlers, "beforeTransactions", "write", work.beginBlock) : undefined,
+    beforeTransactions: hostsPrograms === true ? callableOf(handlers, "beforeTransactions", "write", work.beginBlock, metering) : undefined,
     endBlock: hookOf("endBlock", "write"),
-    afterBlock: handlers.afterBlock && callableOf(handlers, "afterBlock", "write", work.endBlock),
-    record: recordsMovements === true ? callableOf(handlers, "record", "write", work.callback) : undefined,
+    afterBlock: handlers.afterBlock && callableOf(handlers, "afterBlock", "write", work.endBlock, metering),
+    record: recordsMovements === true ? callableOf(handlers, "record", "write", work.callback, own) : undefined,
     admit: hookOf("admit", "read"),
     price: hookOf("price", "read"),
     duties: usesSealingKey === true ? callableOf(handlers, "duties", "read", work.query) : undefined,
@@ -154,6 +166,7 @@ function contextOf(stored: StoredModule, environment: Environment, deposits: rea
   const parameters = parametersOf(stored);
   if (parameters === undefined) throw new TypeError(`the plan's parameters are not those that ${api.name} declares`);
   const errors = Object.fromEntries(Object.values(api.errors).map(({ name, code }) => [name, code]));
+  const work = workOf(api, frame);
   const senderWords = (): Uint32Array => {
     if (frame.transaction === undefined && frame.access !== "operation") throw new TypeError("only an operation has a sender");
     return sender;
@@ -174,7 +187,7 @@ function contextOf(stored: StoredModule, environment: Environment, deposits: rea
     isProven: environment.isProven,
     keySharing: environment.keySharing,
     isSuspended: environment.isSuspended,
-    verifyEd25519: state.options.suites?.verifyEd25519 ?? verifyEd25519,
+    verifyEd25519: verifierOf(state.options.suites?.verifyEd25519 ?? verifyEd25519, work),
     sender: {
       get id() {
         return idText<AccountId>(senderWords(), 0);
@@ -186,21 +199,9 @@ function contextOf(stored: StoredModule, environment: Environment, deposits: rea
         return environment.isInCall();
       },
     },
-    work: {
-      get left() {
-        return frame.workLeft;
-      },
-    },
+    work,
     undo: { saveAction: (target, action, value) => state.undo.saveAction(target, action, value) },
-    attempt(step) {
-      frame.spendToWrite(1);
-      if (frame.access === "write") environment.countStep(api.id);
-      state.undo.open();
-      const isKept = frame.attempt({ module: api.name, name: "attempt" }, step);
-      if (isKept) state.undo.close();
-      else state.undo.rollBack();
-      return isKept;
-    },
+    attempt: attemptOf(api, work, { frame, undo: state.undo, countStep: environment.countStep }),
     operations: { isWellFormed: environment.isWellFormed, execute: (operation) => environment.executeFor(api.id, operation) },
   };
 }

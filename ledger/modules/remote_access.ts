@@ -1,6 +1,7 @@
 /** Implements `remote` of a module's context: its own assets (MK29), calls as another sender (MK30), and requests for a header (MK31). */
 
 import { gasOfSlots } from "../../types/fees/gas.ts";
+import { WORK_PER_GAS } from "../../types/fees/work.ts";
 import { ZERO_HASH } from "../../types/ids.ts";
 import { MODULE_CODES } from "../../types/modules/result_codes.ts";
 import { moduleAccountOf } from "../../types/modules/table_layout.ts";
@@ -38,7 +39,10 @@ export function remoteAccessOf(id: number, parts: RemoteParts): RemoteAccess {
     transaction: () => (runtime.isInCall ? undefined : runtime.frame.transaction) ?? ZERO_HASH,
     gasOf: (slots) => gasOfSlots(slots, 0, slots.length, executor().meter.weights),
     gasPrice: () => BigInt(executor().meter.gasPrice),
-    countGas: (gas) => executor().meter.countGas(gas),
+    countGas(gas) {
+      executor().meter.countGas(gas);
+      runtime.frame.work.countBurnt(gas);
+    },
     requestHeader() {
       runtime.isHeaderRequested = true;
     },
@@ -46,7 +50,7 @@ export function remoteAccessOf(id: number, parts: RemoteParts): RemoteAccess {
 }
 
 /** Puts the call into the reader as one linked chain, since every executor reads its sender and operations there. */
-function runCall({ sender, nonce, slots }: RemoteCall, { state, reader }: RemoteParts, executor: CallRunner) {
+function runCall({ sender, nonce, slots }: RemoteCall, { state, runtime, reader }: RemoteParts, executor: CallRunner) {
   const count = slots.length / OPERATION_BYTES;
   // L11: every executor relies on this check of the parser, which a call has not passed.
   for (let slot = 0; slot < count; slot++) if (!isReferenceSafe(slots, slot * OPERATION_BYTES)) return { code: CODES.reservedField, slot };
@@ -61,7 +65,8 @@ function runCall({ sender, nonce, slots }: RemoteCall, { state, reader }: Remote
   for (let slot = 0, flags = 1; slot < count; slot++, flags += OPERATION_BYTES)
     loaded[flags] = ((loaded[flags] as number) & ~OPERATION_FLAG_LINKED) | (slot < count - 1 ? OPERATION_FLAG_LINKED : 0);
   reader.operationCount = count;
-  const codes = executor.runRemote() ?? [CODES.payerNotFound];
+  const work = WORK_PER_GAS * gasOfSlots(slots, 0, slots.length, executor.meter.weights);
+  const codes = runtime.frame.work.withOwn(work, () => executor.runRemote()) ?? [CODES.payerNotFound];
   words.set(saved);
   reader.operationCount = operationCount;
   const slot = codes.findIndex((code) => code !== CODES.ok && code !== CODES.linkedOperationFailed);

@@ -4,6 +4,8 @@ import type { ExecutionResult } from "../../types/application.ts";
 import { concatBytes } from "../../types/bytes.ts";
 import { ssz } from "../../types/codec.ts";
 import type { TransactionHash } from "../../types/ids.ts";
+import { HOOK_WORK_MAX } from "../../types/modules/costs.ts";
+import type { ModuleApi } from "../../types/modules/declaration.ts";
 import { decodePayload } from "../../types/modules/layout.ts";
 import { MODULE_ID_MAX } from "../../types/modules/limits.ts";
 import { LONG_KINDS } from "../../types/modules/long_operation.ts";
@@ -19,6 +21,7 @@ import type { LedgerState } from "../ledger_state.ts";
 import { ID_WORDS, idWords } from "../tables/record_layout.ts";
 import { PAYLOAD } from "../transactions/transaction_bytes.ts";
 import type { TransactionReader } from "../transactions/transaction_reader.ts";
+import { type LegacyWork, legacyWorkOf } from "../work/module_work.ts";
 import type { Callee, DeclaredModules } from "./callbacks.ts";
 import { createCachedVerifier, type VerifyHook } from "./certificates.ts";
 import type { BlockInfo, EncodedOperation } from "./context.ts";
@@ -131,6 +134,10 @@ export class ModuleRuntime implements DeclaredModules {
     return this.#callees.flatMap((each) => (each.name === name ? [each.callee as Callee<Callbacks>] : []));
   }
 
+  workOf(api: ModuleApi): LegacyWork {
+    return legacyWorkOf(api, this.frame);
+  }
+
   /** In the order of the module list. */
   get instances(): readonly ModuleInstance[] {
     return this.#instances;
@@ -138,6 +145,7 @@ export class ModuleRuntime implements DeclaredModules {
 
   install(instances: readonly ModuleInstance[]): void {
     this.#instances = instances;
+    this.frame.work.isOn = this.#state.changes.pricedWork;
     for (const instance of instances) this.#byId[instance.stored.api.id] = instance;
     this.#admits = instances.flatMap(({ admit }) => admit ?? []);
     this.#prices = instances.flatMap(({ price }) => price ?? []);
@@ -147,7 +155,7 @@ export class ModuleRuntime implements DeclaredModules {
     this.tenancy = instances.find(({ tenancy }) => tenancy !== undefined)?.tenancy;
     this.#record = instances.find(({ record }) => record !== undefined)?.record;
     const { accounts, undo } = this.#state;
-    accounts.journal = this.#record && (accounts.journal ?? new MovementJournal(accounts.table, undo));
+    accounts.journal = this.#record && (accounts.journal ?? new MovementJournal(accounts.table, undo, this.frame.work));
     this.#callees = instances.flatMap((instance) =>
       Object.keys(instance.callbacks).map((name) => ({
         id: instance.stored.api.id,
@@ -172,6 +180,7 @@ export class ModuleRuntime implements DeclaredModules {
   beginBlock(block: BlockInfo): void {
     this.#block = block;
     this.frame.takeFailures();
+    this.frame.work.hooks.fill(0);
     this.isHeaderRequested = false;
   }
 
@@ -186,7 +195,8 @@ export class ModuleRuntime implements DeclaredModules {
     this.#certified = operation.verify && { verify: operation.verify, payload };
     this.#proofOwner = operation.proofOwner;
     const code = this.#runInScope(instance, operation, payload);
-    if (code !== 0 && this.#charge !== undefined) this.runHook({ ...operation, run: this.#charge }, undefined);
+    if (code !== 0 && this.#charge !== undefined)
+      this.runHook({ ...operation, metering: instance.metering && { ...instance.metering, counts: "own" }, run: this.#charge }, undefined);
     this.#certified = undefined;
     this.#proofOwner = undefined;
     this.#charge = undefined;
@@ -260,9 +270,9 @@ export class ModuleRuntime implements DeclaredModules {
     frame.transaction = NO_TRANSACTION;
     const refusal = frame.suspend(() => this.#askAdmits({ kind: LONG_KINDS.head, module, operation, words, at: 0 }));
     frame.transaction = undefined;
-    return (
-      refusal || frame.suspend(() => this.#runInScope(instance, instance.operations[operation] as Callable<Uint32Array, number>, words))
-    );
+    const run = (): number => this.#runInScope(instance, instance.operations[operation] as Callable<Uint32Array, number>, words);
+    // GW9: nobody could add gas to it.
+    return refusal || frame.suspend(() => frame.work.withOwn(HOOK_WORK_MAX, run));
   }
 
   /** MK4: the code for an operation that did not come in slots, or 0. */

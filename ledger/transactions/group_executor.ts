@@ -3,12 +3,14 @@
 
 import type { GroupResult, ParsedTransaction, SimulatedGroup, Simulation, TransactionReceipt } from "../../types/application.ts";
 import { assert } from "../../types/assert.ts";
+import { BUNDLE_GAS_MAX } from "../../types/fees/work.ts";
 import { TRANSACTION_CODES } from "../../types/transactions/result_codes.ts";
 import { readAmount } from "../bank/amounts.ts";
 import { accountKey } from "../genesis_state.ts";
 import type { LedgerState } from "../ledger_state.ts";
 import { ACCOUNT } from "../tables/record_layout.ts";
 import { recordOffset } from "../tables/record_table.ts";
+import { gasOf } from "./transaction_cost.ts";
 import type { TransactionExecutor } from "./transaction_executor.ts";
 
 /** MK28, MK39: tell the operations that their fee may be rolled back. */
@@ -22,6 +24,8 @@ export class GroupExecutor {
   readonly #executor: TransactionExecutor;
   readonly #runtime: GroupFlags;
   readonly #feeAsset: number;
+  /** GW7: what the groups of the running bundle or dry run may still have. */
+  #gasLeft = 0;
 
   constructor(options: {
     readonly state: LedgerState;
@@ -41,6 +45,7 @@ export class GroupExecutor {
       assert(group.length > 0, "L21: a group of a bundle holds transactions");
       for (const { keygen } of group) assert(keygen === undefined, "L21: a bundle holds open transactions only");
     }
+    this.#gasLeft = BUNDLE_GAS_MAX;
     return groups.map((group) => this.#runGroup(group));
   }
 
@@ -52,6 +57,7 @@ export class GroupExecutor {
     const key = accountKey(payee, this.#feeAsset);
     this.#executor.begin({ height, timeMs, rules });
     this.#executor.setRecipient(key);
+    this.#gasLeft = BUNDLE_GAS_MAX;
     undo.open();
     this.#runtime.isInDryRun = true;
     let available = this.#availableOf(key);
@@ -74,7 +80,7 @@ export class GroupExecutor {
     undo.open();
     for (let position = 0; position < transactions.length; position++) {
       this.#runtime.isInGroup = true;
-      const receipt = this.#executor.execute(transactions[position] as ParsedTransaction);
+      const receipt = this.#runBounded(transactions[position] as ParsedTransaction);
       this.#runtime.isInGroup = false;
       if (receipt.code !== TRANSACTION_CODES.ok) {
         forgetUse?.();
@@ -85,6 +91,15 @@ export class GroupExecutor {
     }
     undo.close();
     return { isIncluded: true, receipts };
+  }
+
+  /** GW7: a failed group pays nothing, so its gas stays counted. */
+  #runBounded(transaction: ParsedTransaction): TransactionReceipt {
+    const { meter } = this.#executor;
+    const gas = meter.isPriced ? gasOf(transaction, meter.weights) : 0;
+    if (gas > this.#gasLeft) return { hash: transaction.hash, code: TRANSACTION_CODES.gasLimitExceeded, operationCodes: [] };
+    this.#gasLeft -= gas;
+    return this.#executor.execute(transaction);
   }
 
   /** Each transaction succeeds or fails alone, as in the tail of a block. */

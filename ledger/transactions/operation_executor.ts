@@ -2,6 +2,7 @@
  *  checks everything before it changes anything; only linked chains need the undo log. Works on words, without BigInt. */
 
 import { assert } from "../../types/assert.ts";
+import { GAS_KIND } from "../../types/fees/work.ts";
 import { TRANSACTION_OPERATIONS_MAX } from "../../types/limits.ts";
 import { LONG_KINDS } from "../../types/modules/long_operation.ts";
 import { MODULE_CODES } from "../../types/modules/result_codes.ts";
@@ -19,6 +20,7 @@ import type { BlockContext } from "../modules/hooks.ts";
 import type { LongExecutor } from "../modules/long_executor.ts";
 import { ACCOUNT, ID_WORDS, PENDING, PENDING_STATES } from "../tables/record_layout.ts";
 import { recordOffset } from "../tables/record_table.ts";
+import type { WorkMeter } from "../work/work_meter.ts";
 import type { Router } from "./routing.ts";
 import { isKernelOperation, OPERATION, PAYLOAD } from "./transaction_bytes.ts";
 import type { TransactionReader } from "./transaction_reader.ts";
@@ -43,6 +45,7 @@ export class OperationExecutor {
   readonly #long: LongExecutor;
   readonly #meter: FeeMeter;
   readonly #runtime: LongExecutor["runtime"];
+  readonly #work: WorkMeter;
   readonly #accountKey = new Uint32Array(ACCOUNT.keyWords);
   readonly #pendingKey = new Uint32Array(PENDING.keyWords);
   #nowMs = 0;
@@ -69,6 +72,7 @@ export class OperationExecutor {
     this.#handlers = dispatch.operations;
     this.#long = long;
     this.#runtime = long.runtime;
+    this.#work = long.runtime.frame.work;
   }
 
   /** Runs the operations of the transaction in the reader; one code for each slot. */
@@ -183,6 +187,7 @@ export class OperationExecutor {
     const head = this.#words[at] as number;
     const kind = head & 0xff;
     const hasReservedFlag = ((head >>> 8) & 0xff & ~OPERATION_FLAG_LINKED) !== 0;
+    if (this.#work.isExceeded && !this.#needsNoWork(kind)) return MODULE_CODES.workExceeded;
     if (kind === OPERATION_KINDS.transfer) return hasReservedFlag ? CODES.reservedFlag : this.#admit(at) || this.#transfer(at);
     if (this.#isLong(operation) && this.#long.hasPlan) {
       // CS4: a revival may open an account of the sender.
@@ -190,6 +195,8 @@ export class OperationExecutor {
       return this.#long.execute(operation, end, this.#reader.hash);
     }
     const handler = this.#handlers[kind];
+    if (handler === undefined && kind === GAS_KIND && this.#work.isOn)
+      return hasReservedFlag ? CODES.reservedFlag : gasSlotCode(this.#words, at);
     if (handler === undefined && (!isKernelOperation(kind) || kind > KINDS_MAX[this.#rules])) return CODES.unknownKind;
     if (hasReservedFlag) return CODES.reservedFlag;
     const refusal = this.#admit(at);
@@ -203,7 +210,12 @@ export class OperationExecutor {
     if (kind === OPERATION_KINDS.openAccount) return this.#storage.openAccount(at, this.#runtime.tenancy);
     if (kind === OPERATION_KINDS.registerAsset) return this.#storage.registerAsset(at);
     if (kind === OPERATION_KINDS.closeAsset) return this.#storage.closeAsset(at);
-    return this.#storage.closeAccount(at, operation === this.#reader.operationCount - 1);
+    return this.#storage.closeAccount(at, operation === this.#long.actingCount - 1);
+  }
+
+  /** GW2: cancels run even after the allowance is spent. */
+  #needsNoWork(kind: number): boolean {
+    return kind === GAS_KIND || this.#handlers[kind]?.urgent?.kinds.includes(kind) === true;
   }
 
   /** MK14: runs the modules' `admit` hooks on the operation at word `at`. */
@@ -354,6 +366,12 @@ export class OperationExecutor {
     this.#accountKey[ACCOUNT.asset] = asset;
     return this.#accountKey;
   }
+}
+
+/** GW3: `index` is its gas, and all other fields are zero. */
+function gasSlotCode(words: Uint32Array, at: number): number {
+  for (let word = 1; word < OPERATION.words; word++) if (words[at + word] !== 0) return CODES.reservedField;
+  return (words[at] as number) >>> 16 === 0 ? CODES.amountZero : CODES.ok;
 }
 
 /** Ends a pending transfer without moving anything: voided by its payee, or expired (L8). */

@@ -44,6 +44,7 @@ export function createPrepayment({ state, runtime, reader, meter }: Parts, feeAs
   return () => {
     const gas = declaredGas();
     if (gas === undefined || gas === 0) return gas === 0;
+    if (!runtime.frame.work.prepay(gas)) return false;
     writeAmount(cost, 0, BigInt(gas) * BigInt(meter.gasPrice));
     copyWords(payerKey, ACCOUNT.id, reader.words, PAYLOAD.sender, ID_WORDS);
     const [payer, payee] = [accounts.find(payerKey), accounts.find(feeKey)];

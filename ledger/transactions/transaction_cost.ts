@@ -3,6 +3,7 @@
 
 import { type GasCounter, NO_FEES, type ParsedTransaction, TRANSACTION_KINDS, type TransactionFees } from "../../types/application.ts";
 import { gasOfSlots, type Weights } from "../../types/fees/gas.ts";
+import { TRANSACTION_GAS } from "../../types/fees/work.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import { LONG_KINDS, SLOT } from "../../types/modules/long_operation.ts";
 import { mayLockDeposits } from "../../types/modules/rows.ts";
@@ -26,7 +27,7 @@ export interface CostTerms {
   readonly state: LedgerState;
   readonly parameters: Genesis["parameters"];
   readonly dispatch: Dispatch;
-  readonly runtime: Pick<ModuleRuntime, "price" | "tenancy">;
+  readonly runtime: Pick<ModuleRuntime, "tenancy">;
   readonly meter: FeeMeter;
 }
 
@@ -39,8 +40,9 @@ export function feesOf(transaction: ParsedTransaction, terms: CostTerms): Transa
   if (handler !== undefined && handler.envelopeOf === undefined) return NO_FEES;
   const offered = handler?.envelopeOf?.(transaction).feeMax ?? offerOf(bytes, 0);
   const { meter } = terms;
-  if (!meter.isOn) return { fee: feeOf(operationCount, terms), offered };
-  meter.quoteGas(gasOf(transaction, meter.weights), operationCount, "open");
+  const gas = gasOf(transaction, meter.weights);
+  if (!meter.isOn) return { fee: BigInt(meter.fixedFee(gas, operationCount)), offered };
+  meter.quoteGas(gas, operationCount, "open");
   const atFloors = BigInt(meter.floorCost);
   return meter.hasTargets ? { fee: offered, offered, atFloors } : { fee: atFloors, offered };
 }
@@ -49,29 +51,29 @@ export function feesOf(transaction: ParsedTransaction, terms: CostTerms): Transa
 export function feeOfOpen(bytes: Uint8Array, start: number, end: number, terms: CostTerms): bigint {
   const { meter } = terms;
   const slots = operationCountOf(end - start);
-  if (!meter.isOn) return feeOf(slots, terms);
   if (meter.hasTargets) return offerOf(bytes, start);
-  meter.quoteGas(gasOfSlots(bytes, start + OPERATIONS_AT, end, meter.weights), slots, "open");
+  const gas = gasOfSlots(bytes, start + OPERATIONS_AT, end, meter.weights);
+  if (!meter.isOn) return BigInt(meter.fixedFee(gas, slots));
+  meter.quoteGas(gas, slots, "open");
   return BigInt(meter.floorCost);
 }
 
-/** FE13: undefined without weights. */
-export function gasCounterOf(weights: Weights): GasCounter | undefined {
-  return weights.size === 0 ? undefined : (transaction) => gasOf(transaction, weights);
+/** FE13, GW7: undefined without weights. */
+export function gasCounterOf({ weights, isPriced }: FeeMeter): GasCounter | undefined {
+  if (weights.isFlat) return undefined;
+  const each = isPriced ? TRANSACTION_GAS : 0;
+  const inPlace = (bytes: Uint8Array, start: number, end: number): number => each + gasOfSlots(bytes, start + OPERATIONS_AT, end, weights);
+  return Object.assign((transaction: ParsedTransaction) => each + gasOf(transaction, weights), { inPlace });
 }
 
 /** FE13: a transaction of a module's own kind has no slots, and a sealed one hides them. */
-function gasOf({ bytes, operationCount }: ParsedTransaction, weights: Weights): number {
-  return bytes[0] === TRANSACTION_KINDS.open ? gasOfSlots(bytes, OPERATIONS_AT, bytes.length, weights) : operationCount;
+export function gasOf({ bytes, operationCount }: ParsedTransaction, weights: Weights): number {
+  if (bytes[0] === TRANSACTION_KINDS.open) return gasOfSlots(bytes, OPERATIONS_AT, bytes.length, weights);
+  return weights.transactions[bytes[0] as number] === 1 ? operationCount : (weights.transactions[bytes[0] as number] as number);
 }
 
 function offerOf(bytes: Uint8Array, start: number): bigint {
   return new DataView(bytes.buffer, bytes.byteOffset + start).getBigUint64(FEE_MAX_AT, true);
-}
-
-/** L2. */
-function feeOf(operationCount: number, { parameters, runtime }: CostTerms): bigint {
-  return BigInt(runtime.price(parameters.feePerTransaction + parameters.feePerOperation * operationCount, operationCount));
 }
 
 /** The most that the operations take from the sender beside the fee. It is 0 for a sealed transaction, whose content is unknown, and

@@ -5,9 +5,10 @@
 import type { CheckResult, OfferRule, ParsedTransaction, TransactionReceipt } from "../../types/application.ts";
 import { assert } from "../../types/assert.ts";
 import type { HashColumn } from "../../types/collections/hash_column.ts";
-import { BLOCK_GAS_MAX } from "../../types/fees/prices.ts";
-import { BELOW_PRICES, TOO_MUCH_GAS } from "../../types/fees/refusals.ts";
+import { gasOfSlots } from "../../types/fees/gas.ts";
 import type { Genesis } from "../../types/genesis.ts";
+import type { TransactionHash } from "../../types/ids.ts";
+import { MODULE_CODES } from "../../types/modules/result_codes.ts";
 import { FREE_NONCE_MIN } from "../../types/sealing/key_holder.ts";
 import type { OpenResult } from "../../types/sealing/sealing.ts";
 import type { Span } from "../../types/transactions/plain.ts";
@@ -25,10 +26,12 @@ import { type LongExecutor, UNHASHED } from "../modules/long_executor.ts";
 import { isModuleAccount } from "../modules/module_bank.ts";
 import type { Tenancy } from "../modules/tenancy.ts";
 import { ACCOUNT, ID_WORDS, META } from "../tables/record_layout.ts";
+import type { WorkMeter } from "../work/work_meter.ts";
 import type { NonceVerdict } from "./nonce_store.ts";
 import { allOk, OperationExecutor } from "./operation_executor.ts";
 import { createPrepayment } from "./prepaid_gas.ts";
-import { operationCountOf, PAYLOAD } from "./transaction_bytes.ts";
+import { OPERATIONS_AT, operationCountOf, PAYLOAD } from "./transaction_bytes.ts";
+import { gasOf } from "./transaction_cost.ts";
 import type { FeeEnvelope, TransactionReader } from "./transaction_reader.ts";
 
 const NO_CODES: readonly number[] = [];
@@ -61,7 +64,10 @@ export class TransactionExecutor {
   readonly #fee = new Uint32Array(AMOUNT_WORDS);
   readonly #burnt = new Uint32Array(AMOUNT_WORDS);
   readonly #feeSlot: number;
+  readonly #work: WorkMeter;
   #payer = 0;
+  /** Of the transaction in the reader. */
+  #gas = 0;
   #context: BlockContext = { height: 0, timeMs: 0, rules: 1 };
   /** L19: the key of the account that receives the fees of bundle and tail, and its slot when the block began. */
   readonly #recipientKey = new Uint32Array(ACCOUNT.keyWords);
@@ -77,6 +83,7 @@ export class TransactionExecutor {
     this.#parameters = parameters;
     this.#dispatch = dispatch;
     this.#long = long;
+    this.#work = long.runtime.frame.work;
     this.#reader = dispatch.reader;
     this.#storage = new StorageExecutor(state, this.#reader, parameters);
     this.#operations = new OperationExecutor(state, dispatch, this.#storage, { long, meter });
@@ -94,6 +101,7 @@ export class TransactionExecutor {
     if (handler === undefined && transaction.sealed === undefined)
       return this.checkOpen(transaction.bytes, 0, transaction.bytes.length, reservedFees, rule);
     this.#reader.load(transaction, handler?.envelopeOf?.(transaction));
+    this.#gas = this.meter.gasOfLoaded();
     return this.#checkLoaded(reservedFees, rule);
   }
 
@@ -103,6 +111,7 @@ export class TransactionExecutor {
     const mayRevive = tenancy !== undefined && operationCountOf(end - start) === tenancy.revivalSlots;
     if (this.meter.isOn || mayRevive) this.#reader.loadUnhashed(bytes, start, end);
     else this.#reader.loadOpenEnvelope(bytes, start, end);
+    this.#gas = gasOfSlots(bytes, start + OPERATIONS_AT, end, this.meter.weights);
     if (this.#reader.nonce >= FREE_NONCE_MIN) {
       this.#reader.loadUnhashed(bytes, start, end);
       if (this.#isFree(this.#state.meta.height + 1)) return OK;
@@ -115,7 +124,8 @@ export class TransactionExecutor {
     const { undo, meta } = this.#state;
     this.#long.runtime.setBlock(meta);
     undo.open();
-    this.#long.execute(0, this.#reader.operationCount, UNHASHED);
+    this.#work.beginTransactions(0);
+    this.#executeAlone(UNHASHED);
     const result = this.#checkLoaded(reservedFees, rule);
     undo.rollBack();
     return result;
@@ -124,9 +134,9 @@ export class TransactionExecutor {
   #checkLoaded(reservedFees: bigint, rule: OfferRule): CheckResult {
     const { meter } = this;
     let code = this.#validateEnvelope(this.#state.meta.height + 1, rule);
-    if (meter.isOn && code === "feeTooLow") return { ok: false, refusal: BELOW_PRICES };
+    const refusal = code === "ok" || code === "feeTooLow" ? meter.refusalOf(code, this.#gas) : undefined;
+    if (refusal !== undefined) return { ok: false, refusal };
     if (code === "ok") {
-      if (meter.isOn && meter.gas > BLOCK_GAS_MAX) return { ok: false, refusal: TOO_MUCH_GAS };
       // FE3: prices may rise to the offer before it runs.
       if (meter.hasTargets) writeInteger(this.#fee, 0, Math.min(this.#reader.feeMax, Number.MAX_SAFE_INTEGER));
       if (reservedFees > 0n) writeAmount(this.#fee, 0, readAmount(this.#fee, 0) + reservedFees);
@@ -135,8 +145,9 @@ export class TransactionExecutor {
     return code === "ok" ? OK : { ok: false, refusal: refusalOf(code) };
   }
 
-  /** Call before the first transaction of each block and of each dry run. */
-  begin(context: BlockContext): void {
+  /** Call before the first transaction of each block and of each dry run. `fixedWork` is that of GW10. */
+  begin(context: BlockContext, fixedWork = 0): void {
+    this.#work.beginTransactions(fixedWork);
     this.#context = context;
     this.#long.runtime.setBlock(context);
     this.#long.runtime.period++;
@@ -170,7 +181,11 @@ export class TransactionExecutor {
       return this.#executeLoaded();
     }
     const charged = handler.envelopeOf === undefined ? "ok" : this.charge(transaction, handler.envelopeOf(transaction));
-    return charged === "ok" ? handler.execute(transaction, this.#context) : NOT_RUN[charged];
+    if (charged !== "ok") return NOT_RUN[charged];
+    this.#work.begin(gasOf(transaction, this.meter.weights), transaction.operationCount);
+    const outcome = handler.execute(transaction, this.#context);
+    this.#work.end();
+    return outcome;
   }
 
   /** SP7: executes an open transaction where it lies. Its hash stands at `position` of `hashes`. */
@@ -180,6 +195,7 @@ export class TransactionExecutor {
   }
 
   #executeLoaded(): Outcome {
+    this.#gas = this.meter.gasOfLoaded();
     if (this.#reader.nonce >= FREE_NONCE_MIN && this.#isFree(this.#context.height)) return this.#executeFree();
     const { tenancy } = this.#long.runtime;
     if (tenancy?.isOwnRevival(this.#reader) === true && this.#reviveFirst(tenancy)) return allOk(this.#reader.operationCount);
@@ -189,8 +205,20 @@ export class TransactionExecutor {
 
   #runOperations(): Outcome {
     const { runtime } = this.#long;
+    this.#work.begin(this.#gas, this.#reader.operationCount);
     if (runtime.hasPrepaid) runtime.isPrepaid = this.#prepay();
-    return this.#operations.run(this.#context);
+    const outcome = this.#operations.run(this.#context);
+    this.#work.end();
+    return outcome;
+  }
+
+  /** Runs a transaction that is one long operation, before any fee. */
+  #executeAlone(hash: TransactionHash): number {
+    const { operationCount } = this.#reader;
+    this.#work.begin(this.#gas, operationCount);
+    const code = this.#work.isExceeded ? MODULE_CODES.workExceeded : this.#long.execute(0, operationCount, hash);
+    this.#work.end();
+    return code;
   }
 
   /** MK41. */
@@ -201,7 +229,7 @@ export class TransactionExecutor {
 
   #executeFree(): Outcome {
     const { operationCount, hash } = this.#reader;
-    const code = this.#long.execute(0, operationCount, hash);
+    const code = this.#executeAlone(hash);
     return code === 0
       ? allOk(operationCount)
       : { code: CODES.operationsFailed, operationCodes: new Array<number>(operationCount).fill(code) };
@@ -219,7 +247,7 @@ export class TransactionExecutor {
     const { undo } = this.#state;
     const reader = this.#reader;
     undo.open();
-    if (this.#long.execute(0, reader.operationCount, reader.hash) !== 0 || this.#chargeLoaded() !== "ok") {
+    if (this.#executeAlone(reader.hash) !== 0 || this.#chargeLoaded() !== "ok") {
       undo.rollBack();
       return false;
     }
@@ -232,6 +260,7 @@ export class TransactionExecutor {
   /** Uses the nonce and takes the fee. Any result but "ok" is the transaction's code, and nothing of it runs. */
   charge(transaction: ParsedTransaction, feeEnvelope?: FeeEnvelope): TransactionCodeName {
     this.#reader.load(transaction, feeEnvelope);
+    this.#gas = this.meter.gasOfLoaded();
     return this.#chargeLoaded();
   }
 
@@ -249,11 +278,13 @@ export class TransactionExecutor {
     return "ok";
   }
 
-  /** L15: runs the content of a sealed transaction that was charged, or says why it has none. */
-  executeOpened(transaction: ParsedTransaction, opened: OpenResult): Outcome {
+  /** L15: runs the content of a sealed transaction that was charged, or says why it has none. `gasMax` is its share of the lane (GW7). */
+  executeOpened(transaction: ParsedTransaction, opened: OpenResult, gasMax: number): Outcome {
     this.#reader.load(transaction);
     const content = opened.ok ? this.#reader.loadContent(opened.message) : opened.reason;
-    const isGasPaid = !this.meter.isOn || this.meter.countSealed(transaction.operationCount);
+    this.#gas = content === "ok" ? this.meter.gasOfLoaded() : 0;
+    const fitsLane = this.#gas <= Math.max(this.#reader.operationCount, gasMax);
+    const isGasPaid = this.meter.countSealed(transaction.operationCount, fitsLane ? this.#gas : 0) && fitsLane;
     if (content !== "ok") return NOT_RUN[content];
     if (!isGasPaid) return NOT_RUN.gasLimitExceeded;
     return this.#isSenderOpen() ? this.#runOperations() : NOT_RUN.senderClosed;
@@ -280,7 +311,7 @@ export class TransactionExecutor {
     const reader = this.#reader;
     if (!this.#isOwnChain()) return "wrongChain";
     if (reader.expiryHeight < height) return "expired";
-    const fee = this.meter.isOn ? this.#movingFee(rule) : this.#fixedFee();
+    const fee = this.meter.feeOf(this.#gas, rule);
     if (reader.feeMax < fee) return "feeTooLow";
     this.#fee.fill(0);
     writeInteger(this.#fee, 0, reader.isSealed ? reader.feeMax : fee);
@@ -290,20 +321,6 @@ export class TransactionExecutor {
     if (this.#payer === 0 || this.#payer === this.#storage.depositSlot || this.#isSenderReserved()) return "unknownSender";
     const { accounts, nonces } = this.#state;
     return NONCE_CODES[nonces.judge(accounts.senderOf(this.#payer), reader.nonce)];
-  }
-
-  /** L2. */
-  #fixedFee(): number {
-    const { operationCount } = this.#reader;
-    return this.#long.runtime.price(this.#parameters.feePerTransaction + this.#parameters.feePerOperation * operationCount, operationCount);
-  }
-
-  /** FE3: what an open transaction pays. It is above the offer only if that is refused. */
-  #movingFee(rule: OfferRule): number {
-    const { meter } = this;
-    const offer = this.#reader.feeMax;
-    meter.quote();
-    return meter.isCovered(offer, rule) ? Math.min(offer, meter.cost) : meter.cost;
   }
 
   /** FE2, FE5: counts the use of an open transaction, and moves its surcharge to FEE_ACCOUNT. Leaves the rest in `#fee`. */

@@ -31,6 +31,8 @@ export class TransactionReader {
   isSealed = false;
   /** False while only an envelope is loaded. */
   hasSlots = false;
+  /** The first byte of the last transaction that `load` got. */
+  kind = 0;
   #hash: TransactionHash | undefined;
   #hashes: HashColumn | undefined;
   #position = 0;
@@ -39,6 +41,7 @@ export class TransactionReader {
   load(transaction: ParsedTransaction, envelope?: FeeEnvelope): void {
     const { bytes, operationCount, sealed } = transaction;
     this.operationCount = operationCount;
+    this.kind = bytes[0] as number;
     this.isSealed = sealed !== undefined;
     this.hasSlots = sealed === undefined && envelope === undefined;
     this.#hash = transaction.hash;

@@ -15,6 +15,7 @@ export const builders = defineModule({
   legacy: {
     field: "builders",
     operationKinds: [builderRegister, builderUnbond, builderWithdraw],
+    operationNames: { builderRegister, builderUnbond, builderWithdraw },
     transactionKinds: [],
     codes: BUILDER_CODES,
   },

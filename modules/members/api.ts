@@ -26,6 +26,7 @@ export const members = defineModule({
   legacy: {
     operationKinds: [],
     transactionKinds: [TRANSACTION_KINDS.member, TRANSACTION_KINDS.report],
+    transactionNames: { request: TRANSACTION_KINDS.member, report: TRANSACTION_KINDS.report },
     codes: { ...MEMBER_CODES, ...REPORT_CODES },
   },
 });

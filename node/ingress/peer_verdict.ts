@@ -2,7 +2,7 @@
 
 import { SEALED_REFUSALS } from "../../engine/mempool/refusals.ts";
 import type { ParsedTransaction, Refusal } from "../../types/application.ts";
-import { BELOW_PRICES } from "../../types/fees/refusals.ts";
+import { isBelowPrices } from "../../types/fees/refusals.ts";
 import type { Height } from "../../types/ids.ts";
 import { SEALED_EXPIRY_HEIGHTS_MAX } from "../../types/limits.ts";
 import { FAULT_CODES } from "./refusals.ts";
@@ -34,7 +34,7 @@ const HEIGHTS_APART_MAX = 64;
 
 /** Whether any honest node would have rejected the transaction too, whatever its height. */
 export function isPeersFault(refusal: Refusal | undefined, { expiryHeight }: ParsedTransaction, options: PeerContext): boolean {
-  if (refusal === undefined || refusal === BELOW_PRICES) return false;
+  if (refusal === undefined || isBelowPrices(refusal)) return false;
   if (refusal.code === SEALED_REFUSALS.wrongSealingKey.code) return options.canKeyChange !== true;
   // Far behind our peers, we may not even know of such a plan.
   if (refusal.code === "feeTooLow")

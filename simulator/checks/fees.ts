@@ -7,6 +7,7 @@
 import type { BlockHeader } from "../../types/blocks/block.ts";
 import { type BlockHash, ZERO_HASH } from "../../types/ids.ts";
 import { TRANSACTION_CODES } from "../../types/transactions/result_codes.ts";
+import { OPERATION_KINDS } from "../../types/transactions/transaction.ts";
 import type { Scenario } from "../scenario/manifest.ts";
 import type { FactOf } from "../trace/facts.ts";
 import { feeOf } from "../workload/genesis.ts";
@@ -62,6 +63,8 @@ export function createFeesChecker(
     const payload = hash === undefined || senders.has(hash) ? undefined : readTransaction(bytes)?.payload;
     if (hash === undefined || payload === undefined) return;
     senders.set(hash, payload.sender);
+    // GW1: other kinds may have much more gas than slots.
+    if (!payload.operations.every(({ kind }) => kind === OPERATION_KINDS.transfer)) return;
     if (payload.feeMax >= HIGH_FEE_MULTIPLE * feeOf(payload.operations.length)) highFee.add(hash);
   }
 

@@ -8,6 +8,10 @@ export interface Call {
   readonly name: string;
   readonly work: number;
   readonly isReadOnly?: boolean;
+  /** GW2, GW9: whether it counts for a transaction or a block's hooks. */
+  readonly countsFor?: "transaction" | "hooks" | undefined;
+  /** GW5. */
+  readonly hasCache?: boolean;
   /** Only in an operation. */
   readonly sender?: string;
   readonly transaction?: string | undefined;
@@ -24,6 +28,10 @@ export type Attempt = (act: () => boolean) => void;
 export class ModelCalls {
   current: Call | undefined;
   workLeft = 0;
+  /** GW2: what the running transaction has left. It is negative once it has asked for more. */
+  allowance = Number.POSITIVE_INFINITY;
+  /** GW9: the work of the hooks of this block, by module name. */
+  readonly hookWork = new Map<string, number>();
   #abortCode: number | undefined;
   readonly #attempt: Attempt;
   readonly #listener: CallListener;
@@ -61,8 +69,21 @@ export class ModelCalls {
   }
 
   spend(work: number): void {
+    if (this.current?.hasCache !== true) this.charge(work);
+  }
+
+  charge(work: number): void {
     if (work > this.workLeft) this.abort(MODULE_CODES.workExceeded);
     this.workLeft -= work;
+    this.chargeAfter(work);
+    if (this.current?.countsFor === "transaction" && this.allowance < 0) this.abort(MODULE_CODES.workExceeded);
+  }
+
+  chargeAfter(work: number): void {
+    const { countsFor, name = "" } = this.current ?? {};
+    if (countsFor === "transaction") this.allowance -= work;
+    const [module = ""] = countsFor === "hooks" ? name.split(".") : [];
+    if (module !== "") this.hookWork.set(module, (this.hookWork.get(module) ?? 0) + work);
   }
 
   /** MK6: the first code counts, even if the handler catches the exception. */

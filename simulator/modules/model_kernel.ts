@@ -11,7 +11,7 @@ import { asciiBytes, concatBytes } from "../../types/bytes.ts";
 import { decodePayload } from "../../types/modules/layout.ts";
 import { MODULE_CODES, PLAN_CODES } from "../../types/modules/result_codes.ts";
 import type { PlannedModule, UpgradePlan } from "../../types/modules/upgrade_plan.ts";
-import { changesOf } from "../../types/revisions.ts";
+import { type Changes, changesOf } from "../../types/revisions.ts";
 import type { VerifyEd25519 } from "../../types/suites.ts";
 import { describeCode, OPERATION_CODES as OP } from "../../types/transactions/result_codes.ts";
 import type { Operation } from "../../types/transactions/transaction.ts";
@@ -23,6 +23,7 @@ import { DeterminismCheck } from "./determinism.ts";
 import { ModelAudit } from "./model_audit.ts";
 import { type Attempt, type Call, ModelCalls } from "./model_calls.ts";
 import { ModelDeposits } from "./model_deposits.ts";
+import { actingCountOf, allowanceOf, GAS_SLOT, gasSlotResultOf, modelGasOf, runsWithoutWork } from "./model_gas.ts";
 import { ModelModule, type ModuleHost } from "./model_module.ts";
 import { acceptPlan, hashUpgrades, type ModelUpgrades } from "./model_plans.ts";
 import { HEAD, readRun, slotBytes, splitRuns } from "./model_runs.ts";
@@ -68,6 +69,7 @@ export class KernelModel {
   #upgrades: ModelUpgrades | undefined;
   /** In list order. */
   #active: readonly ModelModule[] = [];
+  #pricedFromHeight: number | undefined;
 
   constructor(options: KernelModelOptions) {
     const { ledger } = options;
@@ -105,6 +107,33 @@ export class KernelModel {
     return this.#active.length > 0;
   }
 
+  /** GW1: the first height with priced work. Undefined while the chain lacks it. */
+  get pricedFromHeight(): number | undefined {
+    return this.#pricedFromHeight;
+  }
+
+  gasOf(slots: readonly Operation[]): number {
+    if (this.#pricedFromHeight === undefined) return slots.length;
+    const legacy = this.#options.modules.flatMap(({ state }) => (state?.api.legacy === undefined ? [] : [state.api]));
+    return modelGasOf(slots, [...this.#active.map(({ api }) => api), ...legacy]);
+  }
+
+  /** GW2: call before the operations of each transaction. */
+  allow(slots: readonly Operation[]): void {
+    this.#calls.allowance = allowanceOf(this.gasOf(slots));
+  }
+
+  /** GW2, GW3: the result of an operation that the rules of work alone decide. */
+  workResultOf(slot: Operation): number | undefined {
+    if (this.#pricedFromHeight === undefined) return undefined;
+    if (slot.kind === GAS_SLOT) return this.#count("(gas slot)", gasSlotResultOf(slot));
+    return this.#calls.allowance < 0 && !runsWithoutWork(slot) ? MODULE_CODES.workExceeded : undefined;
+  }
+
+  actingCountOf(slots: readonly Operation[]): number {
+    return this.#pricedFromHeight === undefined ? slots.length : actingCountOf(slots);
+  }
+
   /** UP8: after the balances of genesis. */
   start(plan: UpgradePlan | undefined): void {
     if (plan === undefined) return;
@@ -115,6 +144,7 @@ export class KernelModel {
   /** UP6: before anything else in a block. */
   enterBlock({ height, timeMs }: { readonly height: number; readonly timeMs: number }): void {
     Object.assign(this.#block, { height, timeMs });
+    this.#calls.hookWork.clear();
     const pending = this.#upgrades?.pending;
     if (pending?.height === height) this.#apply(pending);
   }
@@ -151,7 +181,7 @@ export class KernelModel {
     const words = wordsOfBytes(long.payload);
     const veto = this.#admit({ kind: HEAD, module: long.module, operation: long.operation, words, at: 0 }, context.sender);
     if (veto !== OP.ok) return this.#count(name, veto);
-    const code = this.#calls.run({ ...context, name, work: module.workOf("operation") }, () => {
+    const code = this.#calls.run({ ...context, name, ...module.boundsOf("operation") }, () => {
       const result = module.handlers.operations?.[layout.name]?.(words, 0);
       if (!Object.values(module.codes).includes(result as number)) throw new TypeError(`${name} returned an undeclared code: ${result}`);
       return result as number;
@@ -183,7 +213,7 @@ export class KernelModel {
     for (const module of this.#active) {
       const { admit } = module.handlers;
       if (admit === undefined) continue;
-      const call: Call = { name: `${module.api.name}.admit`, work: module.workOf("admit"), isReadOnly: true, sender };
+      const call: Call = { name: `${module.api.name}.admit`, ...module.boundsOf("admit"), isReadOnly: true, sender };
       const code = this.#calls.run(call, () => (admit.call(module.handlers, operation) ? OP.ok : MODULE_CODES.vetoed));
       if (code !== OP.ok) return code;
     }
@@ -233,6 +263,7 @@ export class KernelModel {
       this.#active = before;
       assert(this.#startAll(before), "the modules that ran before a dropped plan are built again");
     }
+    if (this.#changes().pricedWork) this.#pricedFromHeight ??= plan.height;
     this.#upgrades = { sequence: plan.sequence, pending: undefined, last: plan, isApplied };
     // SC11: most runs have this genesis, and nothing to report of modules.
     if (plan.height === 0 && plan.modules.every((planned) => revisionOfEntry(planned) > 0)) return;
@@ -270,7 +301,7 @@ export class KernelModel {
 
   /** Builds the handlers of all active modules, and activates those that are not among `before`. */
   #startAll(before: readonly ModelModule[]): boolean {
-    const changes = changesOf(Math.max(0, ...this.#active.map(({ planned }) => revisionOfEntry(planned))));
+    const changes = this.#changes();
     return this.#active.every((module, position) => {
       const earlier = this.#active.slice(0, position);
       const needed = module.api.needs
@@ -287,10 +318,14 @@ export class KernelModel {
     });
   }
 
+  #changes(): Changes {
+    return changesOf(Math.max(0, ...this.#active.map(({ planned }) => revisionOfEntry(planned))));
+  }
+
   /** MK14. Returns false if the hook was rolled back. */
   #hook(module: ModelModule, hook: keyof WorkBounds, act: () => void): boolean {
     const name = `${module.api.name}.${hook}`;
-    const code = this.#calls.run({ name, work: module.workOf(hook), isReadOnly: hook === "rebuild" }, () => {
+    const code = this.#calls.run({ name, ...module.boundsOf(hook), isReadOnly: hook === "rebuild" }, () => {
       act();
       return OP.ok;
     });

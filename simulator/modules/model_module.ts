@@ -5,6 +5,7 @@ import { sha256 } from "../../crypto/hashes.ts";
 import type { BlockInfo, Handlers, ModuleContext, ModuleState, TableReader, WorkBounds } from "../../ledger/modules/interface.ts";
 import { WORK_DEFAULTS } from "../../ledger/modules/limits.ts";
 import { concatBytes, fromHex } from "../../types/bytes.ts";
+import { costsIn } from "../../types/modules/costs.ts";
 import type { Layout, ModuleApi, Named, TableApi, Values } from "../../types/modules/declaration.ts";
 import { depositRowsMaxOf } from "../../types/modules/rows.ts";
 import type { PlannedModule } from "../../types/modules/upgrade_plan.ts";
@@ -13,7 +14,7 @@ import { OPERATION_CODES } from "../../types/transactions/result_codes.ts";
 import { layOut, leaf } from "../workload/ledger_model_root.ts";
 import type { ModelContext, Transfer } from "../workload/module_model.ts";
 import { BANK_CODE_NAMES, createModelBank } from "./model_bank.ts";
-import type { ModelCalls } from "./model_calls.ts";
+import type { Call, ModelCalls } from "./model_calls.ts";
 import type { ModelDeposits, ModelRow } from "./model_deposits.ts";
 import { ModelTable } from "./model_table.ts";
 import { accessTable, bytesOfWords, encodeChecked, type RowHooks, wordsOfBytes } from "./model_table_access.ts";
@@ -50,6 +51,7 @@ export class ModelModule {
   /** By name. */
   readonly codes: Named<number>;
   handlers: Partial<Handlers> = {};
+  #isPriced = false;
   readonly #host: ModuleHost;
   readonly #activation: Activation;
   readonly #history: Uint8Array[];
@@ -119,6 +121,8 @@ export class ModelModule {
   create(services: Named<unknown>, changes: Changes): void {
     const { calls, block, ledger, onTransfer, chainId, verifyEd25519 } = this.#host;
     const { api } = this;
+    this.#isPriced = changes.pricedWork;
+    const work = this.#workOf();
     const byEvent = <Emit>(make: (layout: Layout) => Emit) =>
       Object.fromEntries(Object.values(api.events).map((each) => [each.name, make(each)]));
     const context = {
@@ -133,7 +137,10 @@ export class ModelModule {
       block,
       chainId,
       changes,
-      verifyEd25519,
+      verifyEd25519: (publicKey: Uint8Array, message: Uint8Array, signature: Uint8Array) => {
+        work.charge(64);
+        return verifyEd25519?.(publicKey, message, signature);
+      },
       sender: {
         get id() {
           return calls.current?.sender;
@@ -142,11 +149,7 @@ export class ModelModule {
           return wordsOfBytes(fromHex(calls.current?.sender ?? ""));
         },
       },
-      work: {
-        get left() {
-          return calls.workLeft;
-        },
-      },
+      work,
       undo: { saveAction: (target, action, slot) => ledger.onUndo(() => target.undo(action, slot)) } satisfies ModuleContext["undo"],
     };
     this.handlers = this.#activation.state.create?.(context as unknown as ModuleContext) ?? {};
@@ -156,8 +159,35 @@ export class ModelModule {
     return Object.fromEntries(this.tables.map((table) => [table.api.name, accessTable(table, this.#host.calls, this.#depositsOf(table))]));
   }
 
-  workOf(call: keyof WorkBounds): number {
-    return this.handlers.work?.[call] ?? WORK_DEFAULTS[call];
+  /** MK7, GW2, GW5, GW9: how the work of a call counts. */
+  boundsOf(call: keyof WorkBounds): Pick<Call, "work" | "countsFor" | "hasCache"> {
+    const work = this.handlers.work?.[call] ?? WORK_DEFAULTS[call];
+    if (!this.#isPriced) return { work };
+    const hasCache = isCaching(this.api);
+    if (call === "operation") return { work: Number.POSITIVE_INFINITY, countsFor: "transaction", hasCache };
+    const isOfBlock = call === "beginBlock" || call === "endBlock";
+    return isOfBlock ? { work: work + (costsIn(this.api).hookWork ?? 0), countsFor: "hooks", hasCache } : { work, hasCache };
+  }
+
+  #workOf(): ModuleContext["work"] {
+    const { calls } = this.#host;
+    const [{ name }, isPriced] = [this.api, this.#isPriced];
+    const { hookWork = Number.POSITIVE_INFINITY } = costsIn(this.api);
+    const shared = (): number => {
+      const countsFor = calls.current?.countsFor;
+      if (countsFor === undefined) return Number.POSITIVE_INFINITY;
+      return Math.max(0, countsFor === "transaction" ? calls.allowance : hookWork - (calls.hookWork.get(name) ?? 0));
+    };
+    return {
+      get left() {
+        return Math.min(calls.workLeft, shared());
+      },
+      get canStep() {
+        return calls.current?.countsFor !== "hooks" || shared() > 0;
+      },
+      charge: (work) => (isPriced ? calls.charge(Math.ceil(work)) : undefined),
+      chargeAfter: (work) => calls.chargeAfter(Math.ceil(work)),
+    };
   }
 
   /** MK13: appends the block's events to the history. */
@@ -185,6 +215,8 @@ export class ModelModule {
     ledger.onUndo(() => this.#events.pop());
   }
 }
+
+const isCaching = (api: ModuleApi): boolean => costsIn(api).hasCache || api.needs.some(isCaching);
 
 function describeTable({ name, key, value, depth, ordered }: TableApi): string {
   const fieldsOf = ({ fields }: Layout) => Object.entries(fields).map(([field, { kind }]) => [field, kind]);

@@ -1,9 +1,10 @@
 /** The clients of declared modules, in the simulator and on real processes: four accounts that send drawn operations, open or sealed (DM2). */
 
+import { gasSlot } from "../../types/fees/work.ts";
 import type { ModuleApi } from "../../types/modules/declaration.ts";
 import type { Operation } from "../../types/transactions/transaction.ts";
 import type { ModuleChoice, Scenario, UpgradeStep } from "../scenario/manifest.ts";
-import { createStream } from "../trace/streams.ts";
+import { createStream, type Stream } from "../trace/streams.ts";
 import { type Actor, actorOf, type Ed25519Keys, feeOf, type ModuleGenesis } from "../workload/genesis.ts";
 import type { ModuleTraffic, TrafficContext } from "../workload/module_traffic.ts";
 import { sealOperations } from "../workload/sealed_traffic.ts";
@@ -19,6 +20,7 @@ const SENDERS = 4;
 const FIRST_CLIENT = 2_000;
 /** Transactions without an outcome, beyond which the senders wait. */
 const OPEN_MAX = 256;
+const GAS_SLOT_CHANCE = 0.1;
 const SEALED_CHANCE = 0.5;
 /** The simulated clients may double the size of what they seal. */
 const SEALED_SLOTS_MAX = 256;
@@ -45,6 +47,7 @@ export function startDeclaredTraffic(context: TrafficContext, modules: readonly 
   const plannedOf = (step: UpgradeStep) => plannedStepOf(step, context, modules);
   const plans = startPlanTraffic(context, { steps: plan.upgrades, plannedOf, operator, client: FIRST_CLIENT + SENDERS });
   const named = apisOf(choicesOf(plan), modules);
+  const gasStream = createStream(context.scenario.seed, "gas slots");
   const meanUs = Math.floor(1_000_000 / Math.max(1, plan.perSecond));
 
   function send(atUs: number): void {
@@ -53,9 +56,16 @@ export function startDeclaredTraffic(context: TrafficContext, modules: readonly 
     const actor = stream.pick(senders);
     const client = FIRST_CLIENT + senders.indexOf(actor);
     const slots = drawer.transaction(api, actor.account, () => transferTo(traffic, stream.pick(senders)));
+    if (gasStream.chance(GAS_SLOT_CHANCE)) slots.push(drawGasSlot(gasStream));
     if (sealed?.key === undefined || slots.length > SEALED_SLOTS_MAX || !stream.chance(SEALED_CHANCE))
       return simulatedClient.send({ client, ...compose(traffic, actor, slots) }, atUs);
-    sealOperations(sealed, slots, { client, actor, fee: feeOf(slots.length), atUs, validator: simulatedClient.pickValidator(atUs) });
+    sealOperations(sealed, slots, {
+      client,
+      actor,
+      fee: feeOf(traffic.gasOf(slots)),
+      atUs,
+      validator: simulatedClient.pickValidator(atUs),
+    });
   }
 
   function schedule(atUs: number): void {
@@ -84,6 +94,12 @@ export function createBundleDrawer(keys: Keys, modules: readonly DeclaredHooks[]
   const accounts = actorsOf(keys).map(({ account }) => account);
   const drawer = createOperationDrawer({ stream, accounts, now: () => ({ height: 0, timeMs: 0 }) });
   return () => (stream.chance(0.6) ? drawer.operation(stream.pick(named)) : undefined);
+}
+
+/** GW3: mostly one that is well formed. */
+function drawGasSlot(stream: Stream): Operation {
+  const slot = gasSlot(stream.between(1, 16));
+  return stream.chance(0.8) ? slot : { ...slot, ...stream.pick([{ index: 0 }, { asset: 1 }, { flags: 2 }]) };
 }
 
 /** The account that submits plans, and then the senders. */

@@ -118,7 +118,7 @@ class Audit {
     this.#turns = createLaneTurns(this.#sets, this.#answers);
     this.#chain = createFinalChain((hash) => this.#answers.submitted.get(hash)?.bytes);
     this.#describeCode = createCodeNames(modules.flatMap(({ state }) => state?.api ?? []));
-    this.#receipts = createReceiptLedger(genesis, modules, this.#predictor.model?.kernel.transfers);
+    this.#receipts = createReceiptLedger(genesis, modules, this.#predictor.model);
     this.#bonds = createBondRules({ bondMin: genesis.parameters.builderBondMin });
     this.#bids = createAuditedBids({ sets: this.#sets, verify: cluster.verifyEd25519 });
   }

@@ -10,12 +10,14 @@ import { OPERATION_CODES as OP, TRANSACTION_CODES as TX } from "../../types/tran
 import { FEE_ACCOUNT, type Operation, type TransactionPayload } from "../../types/transactions/transaction.ts";
 import { isModuleAccount } from "../modules/model_bank.ts";
 import type { ModelDeposits } from "../modules/model_deposits.ts";
+import { MODEL_BUNDLE_GAS, MODEL_GRACE_BLOCKS } from "../modules/model_gas.ts";
 import { KernelModel } from "../modules/model_kernel.ts";
 import { isLongSlot } from "../modules/model_runs.ts";
 import { type BlockHashes, ModelHistory } from "./ledger_model_history.ts";
 import { ModelPendings } from "./ledger_model_pendings.ts";
 import {
   type Actions,
+  fitsGas,
   imbalancesOf,
   isFunded,
   type ModelAccount,
@@ -24,6 +26,7 @@ import {
   type ModelSealed,
   type ModelState,
   type Parties,
+  type Pricing,
   reservedAccounts,
   standingAccounts,
   type Terms,
@@ -89,6 +92,9 @@ export class LedgerModel {
   #rules: ProtocolRules = 1;
   /** Receipts of each group in the last block's bundle. A group that was rolled back is undefined. */
   groups: readonly (readonly ModelReceipt[] | undefined)[] = [];
+  /** What each open transaction has paid. */
+  readonly fees = new WeakMap<TransactionPayload, bigint>();
+  #bundleGas = 0;
   /** Undo log of the current linked chain, newest last. */
   #undo: (() => void)[] = [];
   /** Undo log of the current group. Undefined outside a group. */
@@ -157,8 +163,9 @@ export class LedgerModel {
     this.#recipient = firstDefined(this.modules, (each) => each.feeRecipient?.());
     const { parameters } = this.#genesis;
     const charged = (block.sealed ?? []).map((each) => ({ each, code: this.#charge(termsOf(each, parameters), undefined) }));
-    const lane = charged.map(({ each, code }) => (code === TX.ok ? this.#content(each) : { code, operationCodes: [] }));
+    const lane = charged.map(({ each, code }) => (code === TX.ok ? this.#content(each, charged.length) : { code, operationCodes: [] }));
     for (const each of this.modules) each.beginOpenLane?.();
+    this.#bundleGas = 0;
     this.groups = (block.bundle ?? []).map((group) => group && this.#group(group));
     const open = block.payloads.map((payload) => this.#transaction(payload));
     const completed = block.complete?.(open) ?? open;
@@ -171,7 +178,7 @@ export class LedgerModel {
 
   /** The code with which the next block would reject the whole transaction, or 0. Changes nothing. */
   validate(given: TransactionPayload | Pick<ModelSealed, "envelope">): number {
-    const terms = termsOf(given, this.#genesis.parameters);
+    const terms = termsOf(given, this.#genesis.parameters, { ...this.#pricing(), isInGrace: false });
     const envelope = this.#envelope(terms, this.height + 1);
     const failing = envelope.length > 0 ? envelope : this.#unpayable(terms, this.#feeAccount());
     return failing.length > 0 ? Math.min(...failing) : TX.ok;
@@ -241,7 +248,10 @@ export class LedgerModel {
     this.#groupUndo = [];
     const receipts: ModelReceipt[] = [];
     while (receipts.length < payloads.length && (receipts.at(-1)?.code ?? TX.ok) === TX.ok) {
-      receipts.push(this.#transaction(payloads[receipts.length] as TransactionPayload));
+      const payload = payloads[receipts.length] as TransactionPayload;
+      const gas = this.#bundleGas + this.kernel.gasOf(payload.operations);
+      if (gas <= MODEL_BUNDLE_GAS) this.#bundleGas = gas;
+      receipts.push(gas > MODEL_BUNDLE_GAS ? { code: TX.gasLimitExceeded, operationCodes: [] } : this.#transaction(payload));
     }
     this.#commitChain();
     const done = this.#groupUndo;
@@ -278,13 +288,21 @@ export class LedgerModel {
   }
 
   #transaction(payload: TransactionPayload): ModelReceipt {
-    const code = this.#charge(termsOf(payload, this.#genesis.parameters), this.#recipient);
+    const terms = termsOf(payload, this.#genesis.parameters, this.#pricing());
+    const code = this.#charge(terms, this.#recipient);
+    if (code === TX.ok) this.fees.set(payload, terms.fee);
     return code === TX.ok ? this.#run(payload) : { code, operationCodes: [] };
   }
 
-  #content({ envelope, content }: ModelSealed): ModelReceipt {
+  #pricing(): Pricing {
+    const from = this.kernel.pricedFromHeight ?? 0;
+    return { gasOf: (slots) => this.kernel.gasOf(slots), isInGrace: from > 0 && this.height < from + MODEL_GRACE_BLOCKS };
+  }
+
+  #content({ envelope, content }: ModelSealed, laneLength: number): ModelReceipt {
     if (typeof content === "string") return { code: TX[content], operationCodes: [] };
-    if (content.length > envelope.gasLimit) return { code: TX.gasLimitExceeded, operationCodes: [] };
+    const terms = { parameters: this.#genesis.parameters, pricing: this.#pricing(), laneLength };
+    if (!fitsGas({ envelope, content }, terms)) return { code: TX.gasLimitExceeded, operationCodes: [] };
     const isOpen = this.account(envelope.sender, this.#genesis.parameters.feeAsset) !== undefined;
     if (!isOpen) return { code: TX.senderClosed, operationCodes: [] };
     return this.#run({ sender: envelope.sender, nonce: envelope.nonce, operations: content, isSealed: true });
@@ -298,6 +316,7 @@ export class LedgerModel {
   /** One code for each slot. An operation is a run of slots, of which the last one may link it to the next. */
   #operations(payload: Actions): number[] {
     const codes: number[] = [];
+    this.kernel.allow(payload.operations);
     const runs = this.kernel.split(payload.operations);
     const isLinked = (at: number): boolean => ((runs[at]?.at(-1)?.flags ?? 0) & 1) === 1;
     for (let start = 0, end = 0; start < runs.length; start = ++end) {
@@ -327,8 +346,10 @@ export class LedgerModel {
   #operation(run: readonly Operation[], context: OperationContext): number {
     const { sender, operations } = context;
     const slot = run[0] as Operation;
-    if (isLongSlot(slot))
-      return this.kernel.execute(run, { sender, transaction: this.#hashOf?.get(operations), isAlone: run.length === operations.length });
+    const ofWork = this.kernel.workResultOf(slot);
+    if (ofWork !== undefined) return ofWork;
+    const isAlone = run.length === this.kernel.actingCountOf(operations);
+    if (isLongSlot(slot)) return this.kernel.execute(run, { sender, transaction: this.#hashOf?.get(operations), isAlone });
     const lowest = (failing: readonly number[]): number => (failing.length === 0 ? OP.ok : Math.min(...failing));
     const veto = this.kernel.admitSlot(slot, sender);
     if (veto === OP.ok) {
@@ -355,7 +376,10 @@ export class LedgerModel {
     if (!isClosing && (operation.kind < 1 || operation.kind > 6)) return [OP.unknownKind];
     if (operation.flags > 1) failing.push(OP.reservedFlag);
     if (operation.kind <= 2 || isClosing) {
-      return this.#storage.operation(payload.sender, operation, { isLast: index === payload.operations.length - 1, failing });
+      return this.#storage.operation(payload.sender, operation, {
+        isLast: index === this.kernel.actingCountOf(payload.operations) - 1,
+        failing,
+      });
     }
     if (usesReserved(operation)) failing.push(OP.reservedField);
     if (operation.kind <= 4) return this.#transfer(payload, index, failing);

@@ -9,6 +9,7 @@ import {
   STORAGE_DEPOSIT_ACCOUNT,
   type TransactionPayload,
 } from "../../types/transactions/transaction.ts";
+import { MODEL_LANE_GAS } from "../modules/model_gas.ts";
 
 /** The limits are inputs, so the model takes the same object as the ledger. */
 export type ModelLimits = LedgerLimits;
@@ -133,14 +134,33 @@ export function isFunded(payer: ModelAccount, amount: bigint): boolean {
   return payer.isIssuer || payer.creditsPosted - payer.debitsPosted - payer.debitsPending >= amount;
 }
 
-export function termsOf(given: TransactionPayload | Pick<ModelSealed, "envelope">, parameters: ChainParameters): Terms {
+/** L2, GW1. In the grace an offer need cover only the slots. */
+export interface Pricing {
+  gasOf(slots: readonly Operation[]): number;
+  readonly isInGrace: boolean;
+}
+
+const BY_SLOTS: Pricing = { gasOf: ({ length }) => length, isInGrace: false };
+
+export function termsOf(given: TransactionPayload | Pick<ModelSealed, "envelope">, parameters: ChainParameters, pricing = BY_SLOTS): Terms {
   const feeOf = (count: number): bigint => BigInt(parameters.feePerTransaction + parameters.feePerOperation * count);
   if ("envelope" in given) {
     const offered = BigInt(given.envelope.fee);
     return { ...given.envelope, offered, required: feeOf(given.envelope.gasLimit), fee: offered };
   }
-  const required = feeOf(given.operations.length);
-  return { ...given, offered: given.feeMax, required, fee: required };
+  const cost = feeOf(pricing.gasOf(given.operations));
+  const required = pricing.isInGrace ? feeOf(given.operations.length) : cost;
+  return { ...given, offered: given.feeMax, required, fee: given.feeMax >= required && given.feeMax < cost ? given.feeMax : cost };
+}
+
+/** FE4, GW7: whether a sealed content may run, in a lane of this length. */
+export function fitsGas(sealed: ModelSealed, given: { parameters: ChainParameters; pricing: Pricing; laneLength: number }): boolean {
+  const { envelope, content } = sealed;
+  if (typeof content === "string" || content.length > envelope.gasLimit) return false;
+  const { parameters, pricing, laneLength } = given;
+  const gas = pricing.gasOf(content);
+  if (gas > content.length && gas * laneLength > MODEL_LANE_GAS) return false;
+  return pricing.isInGrace || envelope.fee >= parameters.feePerTransaction + parameters.feePerOperation * gas;
 }
 
 /** Reserved accounts in the fee asset, which cannot send. */

@@ -1,6 +1,8 @@
 /** The hook by which a module adds its own clients to the workload, in the simulator and in chaos scenarios on real processes. */
 
+import type { ModuleState } from "../../ledger/modules/interface.ts";
 import type { Application } from "../../types/application.ts";
+import { declaredWeightsOf, gasOfOperations, weightsOf } from "../../types/fees/gas.ts";
 import type { AccountId, ChainId, StoreId } from "../../types/ids.ts";
 import type { KeyChange } from "../../types/members/member_request.ts";
 import type { BlsSuite, VerifyEd25519 } from "../../types/suites.ts";
@@ -13,10 +15,18 @@ import type { SealedTraffic } from "./sealed_traffic.ts";
 import type { Traffic } from "./traffic.ts";
 
 export interface TrafficHooks {
+  /** For the gas that it declares. */
+  readonly state?: ModuleState | undefined;
   /** Schedules the module's transactions. Returns undefined if the scenario has none. Draw from a stream with a name of your own. */
   startTraffic?(context: TrafficContext): ModuleTraffic | undefined;
   /** Returns a function that gives the operations of one more transaction for a searcher's group, or none. */
   createBundleDrawer?(keys: Pick<TrafficContext, "scenario" | "ed25519">): (() => readonly Operation[] | undefined) | undefined;
+}
+
+/** GW1: the most gas that slots have at any revision, with any version of these modules. */
+export function createGasOf(modules: readonly Pick<TrafficHooks, "state">[]): (slots: readonly Operation[]) => number {
+  const weights = weightsOf(declaredWeightsOf(modules.flatMap(({ state }) => state?.api ?? [])), { hasGasSlots: true });
+  return (slots) => gasOfOperations(slots, weights);
 }
 
 export interface TrafficContext {

@@ -12,7 +12,7 @@ import {
   STORAGE_DEPOSIT_ACCOUNT,
   type TransactionPayload,
 } from "../../types/transactions/transaction.ts";
-import type { PredictedTransfers } from "../modules/predicted_transfers.ts";
+import { GAS_SLOT } from "../modules/model_gas.ts";
 import type { LedgerModel } from "./ledger_model.ts";
 import type { Actions, ModelSealed } from "./ledger_model_records.ts";
 import { firstDefined, type ModelHooks, type ReceiptBank, type ReceiptRules, type Transfer } from "./module_model.ts";
@@ -48,8 +48,9 @@ export interface ReceiptLedger {
   supply(asset: number): bigint;
 }
 
-export function createReceiptLedger(genesis: Genesis, modules: readonly ModelHooks[], declared?: PredictedTransfers): ReceiptLedger {
-  return new Receipts(genesis, modules, declared);
+/** Receipts show neither what handlers have moved nor a transaction's gas, so both come from `model`. */
+export function createReceiptLedger(genesis: Genesis, modules: readonly ModelHooks[], model?: LedgerModel): ReceiptLedger {
+  return new Receipts(genesis, modules, model);
 }
 
 /** Describes an imbalance within the model, or between it and the receipt ledger. Both must be at the same height. */
@@ -87,12 +88,15 @@ class Receipts implements ReceiptLedger {
   /** Ids with an account in the fee asset, which decides who can receive a fee or a deposit. */
   readonly #holders = new Set<string>([FEE_ACCOUNT, BUILDER_BOND_ACCOUNT, STORAGE_DEPOSIT_ACCOUNT]);
   readonly #rules: readonly ReceiptRules[];
-  readonly #declared: PredictedTransfers | undefined;
+  readonly #declared: LedgerModel["kernel"]["transfers"] | undefined;
+  readonly #fees: LedgerModel["fees"] | undefined;
   /** Takes the fees of the current block's open lane. */
   #collector: string = FEE_ACCOUNT;
   height = 0;
 
-  constructor(genesis: Genesis, modules: readonly ModelHooks[], declared: PredictedTransfers | undefined) {
+  constructor(genesis: Genesis, modules: readonly ModelHooks[], model: LedgerModel | undefined) {
+    const declared = model?.kernel.transfers;
+    this.#fees = model?.fees;
     const { assets, balances, parameters, validators } = genesis;
     this.#parameters = parameters;
     this.#declared = declared;
@@ -199,7 +203,7 @@ class Receipts implements ReceiptLedger {
   #transaction(payload: TransactionPayload, receipt: TransactionReceipt, timeMs: number): string | undefined {
     const { feeAsset, feePerTransaction, feePerOperation, feeBurnPercent } = this.#parameters;
     const { sender, operations } = payload;
-    const fee = BigInt(feePerTransaction + feePerOperation * operations.length);
+    const fee = this.#fees?.get(payload) ?? BigInt(feePerTransaction + feePerOperation * operations.length);
     const payee = this.#holders.has(this.#collector) ? this.#collector : FEE_ACCOUNT;
     const kept = payee === FEE_ACCOUNT ? 0n : (fee * BigInt(feeBurnPercent) + 99n) / 100n;
     const unpaid =
@@ -223,6 +227,8 @@ class Receipts implements ReceiptLedger {
     const { kind, account, asset, amount, reference } = operation;
     const { sender, name, timeMs } = by;
     switch (kind) {
+      case GAS_SLOT:
+        return undefined;
       case OPERATION_KINDS.openAccount: {
         this.#hold(account, asset);
         const isNewSender = asset === this.#parameters.feeAsset && !this.#senders.has(account);

@@ -5,6 +5,8 @@
 import { hashTransaction } from "../../crypto/hashes.ts";
 import type { ChainId } from "../../types/ids.ts";
 import { Height } from "../../types/ids.ts";
+import { DECLARED_GAS_MAX } from "../../types/modules/costs.ts";
+import { isLongKind } from "../../types/modules/long_operation.ts";
 import type { Operation } from "../../types/transactions/transaction.ts";
 import type { Scenario } from "../scenario/manifest.ts";
 import { createStream } from "../trace/streams.ts";
@@ -114,7 +116,7 @@ function signerOf({ chainId, expiryHeight }: { readonly chainId: ChainId; readon
       sender: actor.account,
       nonce: actor.nonce++,
       expiryHeight,
-      feeMax: BigInt(feeOf(operations.length)),
+      feeMax: BigInt(feeOf(operations.some(({ kind }) => isLongKind(kind)) ? DECLARED_GAS_MAX : operations.length)),
       operations,
     };
     return encodeTransaction(payload, actor.sign);

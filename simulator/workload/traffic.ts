@@ -17,6 +17,8 @@ export interface Traffic {
   readonly stopsAtUs: number;
   /** Recently sent transactions, newest last. */
   readonly recent: Composed[];
+  /** What an offer must cover. */
+  readonly gasOf: (slots: readonly Operation[]) => number;
 }
 
 export interface Composed {
@@ -64,7 +66,7 @@ export function compose(traffic: Traffic, actor: Actor, operations: readonly Ope
   const nonce = changes.nonce ?? actor.nonce++;
   const lifetime = stream.chance(SOON_CHANCE) ? stream.between(...EXPIRES_SOON) : EXPIRES_IN;
   const expiryHeight = changes.expiryHeight ?? Height.of(simulatedClient.finalHeight + lifetime);
-  const { feeMax = BigInt(feeOf(operations.length)), chainId = traffic.chainId } = changes;
+  const { feeMax = BigInt(feeOf(traffic.gasOf(operations))), chainId = traffic.chainId } = changes;
   const bytes = encodeTransaction({ chainId, sender: actor.account, nonce, expiryHeight, feeMax, operations }, actor.sign);
   return { bytes, hash: hashTransaction(bytes), expiryHeight, nonce };
 }

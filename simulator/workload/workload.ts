@@ -11,7 +11,14 @@ import { createStream, type Stream } from "../trace/streams.ts";
 import { type Client, createCast, type Ed25519Keys } from "./genesis.ts";
 import { sendInvalid, sendReplay } from "./invalid_traffic.ts";
 import { sendLie, sendOpaqueLie } from "./lies.ts";
-import type { AskValidator, KeyChangeOf, RealNodes, SimulatedNodes, TrafficHooks } from "./module_traffic.ts";
+import {
+  type AskValidator,
+  createGasOf,
+  type KeyChangeOf,
+  type RealNodes,
+  type SimulatedNodes,
+  type TrafficHooks,
+} from "./module_traffic.ts";
 import { sendHighFee, sendPromised } from "./money_traffic.ts";
 import { type SealedTraffic, type SealingParts, sendSealed } from "./sealed_traffic.ts";
 import { createSimulatedClient, type Order, type SimulatedClient, type Submission } from "./simulated_client.ts";
@@ -77,6 +84,7 @@ export function createWorkload(options: WorkloadOptions): Workload {
   const cast = createCast(isLedger ? options : { ...options, scenario: { ...scenario, workload: { ...scenario.workload, clients: 0 } } });
   const traffic: Traffic = {
     ...{ cast, chainId, stream, simulatedClient, recent: [] },
+    gasOf: createGasOf(options.modules),
     get stopsAtUs() {
       return isBusy ? endsAtUs : 0;
     },

@@ -8,8 +8,10 @@ import { createOperationDrawer } from "../../simulator/modules/random_operations
 import { createStream } from "../../simulator/trace/streams.ts";
 import { encodeTransaction } from "../../simulator/workload/transaction_bytes.ts";
 import { assert } from "../../types/assert.ts";
+import { GAS_DEFAULT } from "../../types/fees/work.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import { Height } from "../../types/ids.ts";
+import { costsIn } from "../../types/modules/costs.ts";
 import type { ModuleApi } from "../../types/modules/declaration.ts";
 import { OPERATION_BYTES_MAX } from "../../types/modules/limits.ts";
 import { slotCountOf } from "../../types/modules/long_operation.ts";
@@ -22,6 +24,7 @@ import { createListSource, type FundedAccount, type TransactionSource } from "..
 export interface ApplicationLoad {
   /** No transaction has more slots. */
   readonly slotsMax: number;
+  readonly gasMax: number;
   readonly operationsPerTransaction: number;
   /** The slots of the next transaction. */
   draw(sender: string): Operation[];
@@ -50,7 +53,8 @@ export async function loadApplicationLoad(
     now: () => ({ height: 0, timeMs: Date.now() }),
   });
   const draw = (sender: string): Operation[] => Array.from({ length: count }, () => drawer.operation(api, sender)).flat();
-  return { slotsMax: count * longest, operationsPerTransaction: count, draw };
+  const gasMax = count * Math.max(longest, ...Object.keys(api.operations).map((name) => costsIn(api).gas[name] ?? GAS_DEFAULT));
+  return { slotsMax: count * longest, gasMax, operationsPerTransaction: count, draw };
 }
 
 /** Open transactions. Lane l's senders are l, l + lanes, l + 2·lanes and so on, each in turn. */
@@ -59,7 +63,7 @@ export function createApplicationSource(
   { genesis, accounts, lanes }: { readonly genesis: Genesis; readonly accounts: readonly FundedAccount[]; readonly lanes: number },
 ): TransactionSource {
   const chainId = chainIdOf(genesis);
-  const offers = Array.from({ length: load.slotsMax + 1 }, (_, slots) => BigInt(offerOf(genesis, { slots })));
+  const feeMax = BigInt(offerOf(genesis, { slots: load.gasMax }));
   const senders = accounts.map(({ account, seed, firstNonce }) => ({ account, sign: createEd25519Signer(seed), nonce: firstNonce }));
   const queues = Array.from({ length: lanes }, (_, lane) => ({ own: senders.filter((_, at) => at % lanes === lane), turn: 0 }));
   return createListSource({
@@ -71,7 +75,6 @@ export function createApplicationSource(
       const sender = queue?.own[queue.turn++ % queue.own.length];
       assert(sender !== undefined, "each lane has a sender");
       const operations = load.draw(sender.account);
-      const feeMax = offers[operations.length] as bigint;
       return encodeTransaction(
         { chainId, sender: sender.account, nonce: sender.nonce++, expiryHeight: NEVER, feeMax, operations },
         sender.sign,

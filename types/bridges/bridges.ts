@@ -126,6 +126,7 @@ export const bridges = defineModule({
   id: 16,
   name: "bridges",
   version: 1,
+  gas: { relay: 8_192 },
   needs: [markets, venue],
   parameters: { ...prices, ...thaw },
   tables: {

@@ -1,4 +1,4 @@
-/** The refusals of admission on a chain with the fees module. They depend on the node's height, so they are never a peer's fault. */
+/** The refusals of admission on a chain with the fees module or priced work. They depend on the node's height, so they are never a peer's fault. */
 
 import type { Refusal } from "../transactions/checks.ts";
 import { BLOCK_GAS_MAX } from "./prices.ts";
@@ -8,6 +8,17 @@ export const BELOW_PRICES: Refusal = {
   canRetry: false,
   advice: "The offer does not cover the present prices. Sign again with the same nonce and the fee that GET /v1/fees advises.",
 };
+
+const TOO_LITTLE_FOR_GAS = "The offer does not cover the gas of the operations.";
+
+/** GW1: the offer is below the cost of the transaction's gas even at the floors. */
+export const belowGasOf = ({ gas, cost }: { readonly gas: number; readonly cost: number }): Refusal => ({
+  ...BELOW_PRICES,
+  advice: `${TOO_LITTLE_FOR_GAS} They have ${gas} gas, which costs ${cost} now. Sign again with the same nonce and that fee.`,
+});
+
+/** Whether the offer might be enough at another height. */
+export const isBelowPrices = (refusal: Refusal): boolean => refusal === BELOW_PRICES || refusal.advice.startsWith(TOO_LITTLE_FOR_GAS);
 
 export const TOO_MUCH_GAS: Refusal = {
   code: "oversize",

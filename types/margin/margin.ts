@@ -103,6 +103,7 @@ export const margin = defineModule({
   id: 7,
   name: "margin",
   version: 1,
+  hasCache: true,
   needs: [markets, venue, oracles],
   /** The contracts that the plan itself opens (`formatContractList`), and their fees. */
   parameters: { contracts: t.text(bounds.CONTRACT_LIST_BYTES_MAX), ...fees },

@@ -14,6 +14,7 @@ export const markets = defineModule({
     field: "markets",
     keepsHistory: true,
     operationKinds: Object.values(MARKET_OPERATION_KINDS),
+    operationNames: MARKET_OPERATION_KINDS,
     transactionKinds: [],
     codes: MARKET_CODES,
   },

@@ -15,7 +15,7 @@ export type RowRule =
   | "operator";
 
 export interface CostDeclaration {
-  /** By operation: the gas of its worst ordinary case. */
+  /** By operation: the gas of its worst ordinary case. Left out: 128, or 1 for a kind that `legacy` names. */
   readonly gas?: Named<number>;
   /** By table. A table that is left out takes deposits, unless it has a single row. */
   readonly rows?: Named<RowRule>;
@@ -41,3 +41,8 @@ export function costsOf({ gas, rows, hookWork, hasCache = false }: CostDeclarati
   const withoutPrototype = <T>(record: Named<T> | undefined): Named<T> => Object.setPrototypeOf({ ...record }, null) as Named<T>;
   return { gas: withoutPrototype(gas), rows: withoutPrototype(rows), hookWork, hasCache };
 }
+
+const NO_COSTS = costsOf({});
+
+/** An application that was defined with an older copy of this package has no `costs`. */
+export const costsIn = (api: { readonly costs?: Costs | undefined }): Costs => api.costs ?? NO_COSTS;

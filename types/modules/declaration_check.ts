@@ -81,7 +81,9 @@ export function findMistakes(declaration: unknown, keys: readonly string[] = [..
 function checkCosts(declaration: Unchecked, report: Report): void {
   const { hookWork, hasCache } = declaration;
   const entriesFor = (key: string, section: string): [string, unknown][] => {
-    const names = Object.keys(isRecord(declaration[section]) ? declaration[section] : {});
+    const legacy = key === "gas" && isRecord(declaration.legacy) ? declaration.legacy : {};
+    const sections = [declaration[section], legacy.operationNames, legacy.transactionNames];
+    const names = sections.flatMap((each) => (isRecord(each) ? Object.keys(each) : []));
     const entries = declaration[key] ?? {};
     if (!isRecord(entries)) report(key, `expected an object whose keys are names of ${section}`);
     const all = Object.entries(isRecord(entries) ? entries : {});

@@ -16,6 +16,9 @@ export interface LegacyPlacement {
   readonly operationKinds: readonly number[];
   /** The first bytes of the module's own kinds of transaction. */
   readonly transactionKinds: readonly number[];
+  /** GW1: both lists by the names that `gas` uses. */
+  readonly operationNames?: Readonly<Record<string, number>>;
+  readonly transactionNames?: Readonly<Record<string, number>>;
   /** By name, the module's result codes below 128. They are unique among the kernel and all modules. */
   readonly codes: Readonly<Record<string, number>>;
 }

@@ -33,6 +33,7 @@ export const programs = defineModule({
   id: 19,
   name: "programs",
   version: 1,
+  hasCache: true,
   /** `deployers` is what `encodeDeployers` returns; with `isOpen` anybody may deploy. Deposits are in the fee asset: `deposit` for each
    *  code and each program and `byteDeposit` for each byte of code, both for good, and `cellDeposit` while a cell exists. */
   parameters: {

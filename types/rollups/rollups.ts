@@ -105,6 +105,7 @@ export const rollups = defineModule({
   id: 21,
   name: "rollups",
   version: 1,
+  gas: { prove: 2_048 },
   needs: [programs],
   parameters,
   tables: {

@@ -133,7 +133,7 @@ export const statusRoute = defineRoute({
       builders: t.nullable(buildersStatus).describe("null: the chain takes no builders"),
       sharedChecks: t.optional(sharedChecks).describe("only on a node that shares signature checks"),
       markets: t.nullable(marketsPlan).describe("null: this node knows of no markets, now or later"),
-      hasDynamicFees: t.optional(t.bool).describe("true: the module `fees` sets the prices, see /v1/fees; absent otherwise"),
+      hasDynamicFees: t.optional(t.bool).describe("true: a fee follows from the prices and weights of /v1/fees; absent otherwise"),
       otherMarkets: t
         .list(t.object({ validator, markets: reportedMarkets }), LIST_MAX)
         .describe("connected validators that are configured with other markets"),

@@ -57,6 +57,7 @@ export const validity = defineModule({
   id: 22,
   name: "validity",
   version: 1,
+  gas: { settle: 1_024 },
   needs: [venue],
   parameters,
   tables: {

@@ -29,6 +29,7 @@ export const venue = defineModule({
   id: 5,
   name: "venue",
   version: 1,
+  gas: { announce: 256, setSigners: 2_048 },
   needs: [markets],
   parameters: { ...signers, delayMs: t.u32 },
   tables: {

@@ -9,6 +9,7 @@ import { encodeTransaction } from "../../../simulator/workload/transaction_bytes
 import { assert } from "../../../types/assert.ts";
 import type { BlockHeader } from "../../../types/blocks/block_header.ts";
 import type { Finality } from "../../../types/bridges/evidence.ts";
+import { BLOCK_GAS_MAX } from "../../../types/fees/prices.ts";
 import { Height, TimestampMs, ValidatorIndex, View } from "../../../types/ids.ts";
 import { domainOf } from "../../../types/votes/signing.ts";
 import { Signers, type ValidatorSet } from "../../../types/votes/validator_set.ts";
@@ -56,7 +57,7 @@ export function forgeRelay({ here, there }: Pair, epoch: number): Step | undefin
       sender,
       nonce,
       expiryHeight: height,
-      feeMax: BigInt(feeOf(operations.length)),
+      feeMax: BigInt(feeOf(BLOCK_GAS_MAX)),
       operations,
     };
     // Signatures are checked by those who vote for a block.

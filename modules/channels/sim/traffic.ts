@@ -46,7 +46,7 @@ export function startChannelTraffic(context: TrafficContext): ModuleTraffic {
   const send: Send = (role, slots, afterUs, onCode) => {
     const atUs = afterUs + stream.between(1, PAUSE_US_MAX);
     const onDone = (done: Outcome): void => onCode(done.type === "final" ? (done.operationCodes[0] ?? -1) : -1, done.atUs);
-    const order = () => compose(traffic, parties[role], slots, { feeMax: BigInt(offerFactor * feeOf(slots.length)) });
+    const order = () => compose(traffic, parties[role], slots, { feeMax: BigInt(offerFactor * feeOf(traffic.gasOf(slots))) });
     const client = FIRST_CLIENT + ROLES.indexOf(role);
     if (atUs < endsAtUs()) traffic.simulatedClient.later(atUs, () => traffic.simulatedClient.send({ client, ...order(), onDone }, atUs));
   };

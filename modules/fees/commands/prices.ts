@@ -11,6 +11,8 @@ import { type FeeQuote, fixedQuoteOf } from "../../../types/fees/routes.ts";
 import type { Genesis } from "../../../types/genesis.ts";
 import { FEE_ACCOUNT } from "../../../types/transactions/transaction.ts";
 
+const HEAVY = "\nAn operation with more than 1 gas pays that for each gas.";
+
 export function addPrices(program: Command): void {
   program
     .command("fees")
@@ -36,8 +38,8 @@ function textOf(quote: FeeQuote, { assets, parameters: { feeAsset } }: Genesis):
   const amount = (units: number): string => formatUnits(BigInt(units), decimals);
   const gas = gasOf([transfer({ to: FEE_ACCOUNT, asset: feeAsset, amount: 1n })], quote);
   const cost = (at: PerDimension): string => amount(costAt(at, gas, "open"));
-  if (!quote.isDynamic)
-    return `Fees are fixed: ${amount(prices.transaction)} for a transaction, and ${amount(prices.gas)} for each of its operations.`;
+  if (!quote.isDynamic || quote.isFixed === true)
+    return `Fees are fixed: ${amount(prices.transaction)} for a transaction, and ${amount(prices.gas)} for each of its operations.${quote.isFixed === true ? HEAVY : ""}`;
   const rows = FEE_DIMENSIONS.filter((each) => floors[each] > 0).map((each) => [
     each,
     amount(prices[each]),

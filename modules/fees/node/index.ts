@@ -4,7 +4,7 @@ import type { ModuleView, NodeModule } from "../../../node/modules/interface.ts"
 import { failureResponse, notFound } from "../../../node/rpc/http/errors.ts";
 import { serve } from "../../../node/rpc/http/serve.ts";
 import { FEE_DIMENSIONS, type PerDimension, perDimension } from "../../../types/fees/prices.ts";
-import { feesRoute, fixedQuoteOf } from "../../../types/fees/routes.ts";
+import { feesRoute, fixedQuoteOf, gasFieldsOf } from "../../../types/fees/routes.ts";
 import type { ResponseOf } from "../../../types/rpc/route.ts";
 import { serveForecast } from "./forecast_route.ts";
 import { type FeesService, startFees } from "./service.ts";
@@ -17,7 +17,7 @@ export const node: NodeModule<FeesService> = {
     serve(feesRoute, () => (view.core.declared === undefined ? failureResponse(NO_FEES) : responseOf(view))),
     serveForecast(() => view.service?.tariff && view.service.forecast),
   ],
-  status: { read: ({ service }) => (service?.tariff === undefined ? {} : { hasDynamicFees: true }) },
+  status: { read: ({ service }) => ((service?.tariff ?? service?.schedule) === undefined ? {} : { hasDynamicFees: true }) },
   addMetrics({ gauge, counter }, view) {
     const byDimension = (read: (service: FeesService) => PerDimension | undefined) => () => {
       const values = view.service?.tariff && read(view.service);
@@ -40,9 +40,13 @@ export const node: NodeModule<FeesService> = {
 function responseOf({ core, service }: ModuleView<FeesService>): ResponseOf<typeof feesRoute> {
   const height = core.replica.executedHeight;
   const tariff = service?.tariff;
-  if (service === undefined || tariff === undefined) return fixedQuoteOf(core.genesis.parameters, height);
+  const schedule = service?.schedule;
+  const gas = schedule && gasFieldsOf(schedule);
+  // GW1: released SDKs follow a quote's weights only if it is dynamic.
+  if (service === undefined || tariff === undefined)
+    return { ...fixedQuoteOf(core.genesis.parameters, height), ...(gas && { ...gas, isFixed: true }) };
   const { floors, targets, prices, lowest, excess, weights } = tariff;
   const use = perDimension((dimension) => Math.round(service.recentUse[dimension]));
   const [advised, advisedSealed] = [service.advise(tariff, "open"), service.advise(tariff, "sealed")];
-  return { height, isDynamic: true, floors, targets, prices, lowest, excess, use, advised, advisedSealed, weights };
+  return { height, isDynamic: true, floors, targets, prices, lowest, excess, use, advised, advisedSealed, weights, ...gas };
 }

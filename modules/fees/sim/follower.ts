@@ -8,8 +8,10 @@ import { FEE_ASSET } from "../../../simulator/workload/genesis.ts";
 import type { Follower, FollowerContext } from "../../../simulator/workload/module_model.ts";
 import { readTransaction } from "../../../simulator/workload/transaction_bytes.ts";
 import type { ExecutableBlock, ExecutionResult, ParsedTransaction, TransactionReceipt } from "../../../types/application.ts";
+import { gasOfOperations, weightsOf } from "../../../types/fees/gas.ts";
 import { FEE_DIMENSIONS, type PerDimension, perDimension } from "../../../types/fees/prices.ts";
 import type { AccountId } from "../../../types/ids.ts";
+import { decodeContent } from "../../../types/sealing/envelope.ts";
 import { TRANSACTION_CODES as CODES } from "../../../types/transactions/result_codes.ts";
 import { OPERATION_KINDS } from "../../../types/transactions/transaction.ts";
 import { rent } from "../../rent/api.ts";
@@ -19,6 +21,8 @@ interface Charge {
   readonly transaction: ParsedTransaction;
   readonly receipt: TransactionReceipt;
   readonly offer: number;
+  /** FE4: of a sealed transaction, its gas limit, or the gas of its content if that is more and has run. */
+  readonly gas: number;
   /** At the block's prices. */
   readonly cost: number;
   readonly paid: number;
@@ -37,8 +41,8 @@ const UNCHARGED: ReadonlySet<number> = new Set([
   CODES.feeOverflow,
 ]);
 
-const costOf = (prices: PerDimension, { operationCount, sealed }: ParsedTransaction): number =>
-  prices.transaction + prices.gas * operationCount + (sealed === undefined ? 0 : prices.sealed);
+const costOf = (prices: PerDimension, { transaction, gas }: Pick<Charge, "transaction" | "gas">): number =>
+  prices.transaction + prices.gas * gas + (transaction.sealed === undefined ? 0 : prices.sealed);
 
 export function createFollower({ ledger }: Pick<FollowerContext, "ledger">): Follower {
   const first = ledger.query("tariff");
@@ -52,8 +56,8 @@ export function createFollower({ ledger }: Pick<FollowerContext, "ledger">): Fol
       timeMs = block.timeMs;
       if (tariff === undefined) return undefined;
       const charges = chargesOf(ledger, { block, result, prices: model?.prices ?? tariff.floors });
-      // The model has no weights, and begins anew with each plan.
-      if (model === undefined || !model.hasTermsOf(tariff) || tariff.weights.length > 0) {
+      // The model begins anew with each plan.
+      if (model === undefined || !model.hasTermsOf(tariff)) {
         model = new PriceModel(tariff);
         return findDebitError(charges, { isExact: false });
       }
@@ -71,12 +75,23 @@ function chargesOf(
 ): readonly Charge[] {
   const byHash = new Map([...block.transactions, ...(block.bundle ?? []).flat()].map((each) => [each.hash, each]));
   const receipts = [...result.receipts, ...(result.bundle ?? []).flatMap((group) => (group.isIncluded ? group.receipts : []))];
+  const weights = weightsOf(ledger.query("tariff")?.weights ?? [], { hasGasSlots: ledger.query("gasSchedule") !== undefined });
+  const openedOf = new Map(block.opened.map((opened, at) => [block.transactions.at(at)?.hash, opened]));
+  function gasOf({ hash, bytes, operationCount, sealed }: ParsedTransaction, { code }: TransactionReceipt): number {
+    const opened = openedOf.get(hash);
+    const content =
+      opened?.ok === true && code !== CODES.gasLimitExceeded && !UNCHARGED.has(code) ? decodeContent(opened.message) : undefined;
+    const slots = sealed === undefined ? readTransaction(bytes)?.payload.operations : content?.operations;
+    const own = sealed === undefined ? (weights.transactions[bytes[0] as number] as number) : 0;
+    return Math.max(operationCount, slots === undefined ? own : gasOfOperations(slots, weights));
+  }
   return receipts.flatMap((receipt) => {
     const transaction = byHash.get(receipt.hash) as ParsedTransaction;
     const offer = Number(ledger.query("fees", transaction).offered);
-    const cost = costOf(prices, transaction);
+    const gas = gasOf(transaction, receipt);
+    const cost = costOf(prices, { transaction, gas });
     const paid = UNCHARGED.has(receipt.code) ? 0 : transaction.sealed === undefined ? Math.min(offer, cost) : offer;
-    return transaction.sender === "" ? [] : [{ transaction, receipt, offer, cost, paid }];
+    return transaction.sender === "" ? [] : [{ transaction, receipt, offer, gas, cost, paid }];
   });
 }
 
@@ -86,19 +101,19 @@ function useOf(
   { hookGas, returned }: { readonly hookGas: number; readonly returned: PerDimension | undefined },
 ): PerDimension {
   const use = { ...perDimension(() => 0), gas: hookGas };
-  for (const { transaction, cost, paid } of charges) {
-    const free = returned === undefined || transaction.sealed !== undefined ? 0 : costOf(returned, transaction);
+  for (const { transaction, gas, cost, paid } of charges) {
+    const free = returned === undefined || transaction.sealed !== undefined ? 0 : costOf(returned, { transaction, gas });
     const part = paid >= cost ? 1_000 : paid <= free ? 0 : Math.floor((1_000 * (paid - free)) / (cost - free));
     use.transaction += part;
-    use.gas += part * transaction.operationCount;
+    use.gas += part * gas;
     if (transaction.sealed !== undefined) use.sealed += part;
   }
   return use;
 }
 
 function findRefusalError(charges: readonly Charge[], { floors, prices, lowest = prices }: PriceModel): string | undefined {
-  const wrong = charges.find(({ transaction, receipt, offer }) => {
-    return receipt.code === CODES.feeTooLow && offer >= costOf(transaction.sealed === undefined ? lowest : floors, transaction);
+  const wrong = charges.find(({ transaction, receipt, offer, gas }) => {
+    return receipt.code === CODES.feeTooLow && offer >= costOf(transaction.sealed === undefined ? lowest : floors, { transaction, gas });
   });
   return wrong && `transaction ${wrong.receipt.hash} was refused although its offer of ${wrong.offer} is enough (FE3, FE4)`;
 }

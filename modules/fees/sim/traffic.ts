@@ -49,7 +49,7 @@ export function startSpam(context: TrafficContext): ModuleTraffic {
     const [actor, client, nonces] = [spammers[index] as Actor, FIRST_CLIENT + index, refused[index] as number[]];
     const payment = operation("transfer", { asset: FEE_ASSET, account: stream.pick(spammers).account, amount: 1n });
     const operations = index === 1 ? [USELESS_CANCEL] : Array.from({ length: stream.between(1, 3) }, () => payment);
-    const fee = stream.pick(FLOORS) * feeOf(operations.length);
+    const fee = stream.pick(FLOORS) * feeOf(traffic.gasOf(operations));
     if (index === 0 && sealed?.key !== undefined)
       return sealOperations(sealed, operations, { client, actor, fee, atUs, validator: simulatedClient.pickValidator(atUs) });
     const nonce = nonces.shift() ?? actor.nonce++;

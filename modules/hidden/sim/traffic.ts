@@ -131,7 +131,7 @@ export class HiddenTraffic implements ModuleTraffic {
     const { traffic, scenario, endsAtUs } = this.#context;
     if (this.#nowUs >= endsAtUs()) return;
     // With congestion fees, the fixed fee is soon too low.
-    const feeMax = BigInt((namesModule(scenario, "fees") ? 10_000 : 1) * feeOf(slots.length));
+    const feeMax = BigInt((namesModule(scenario, "fees") ? 10_000 : 1) * feeOf(traffic.gasOf(slots)));
     const composed = compose(traffic, this.#actors[index] as Actor, slots, { feeMax });
     this.#busy.add(name);
     traffic.simulatedClient.send({ client: FIRST_CLIENT + index, ...composed, onDone: () => this.#busy.delete(name) }, this.#nowUs);

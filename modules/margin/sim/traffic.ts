@@ -92,7 +92,7 @@ export function startMarginTraffic(context: TrafficContext): ModuleTraffic | und
     sealOperations(sealed, operations, {
       client,
       actor,
-      fee: feeOf(operations.length),
+      fee: feeOf(traffic.gasOf(operations)),
       atUs,
       validator: simulatedClient.pickValidator(atUs),
     });

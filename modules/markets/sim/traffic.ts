@@ -117,7 +117,7 @@ export function startMarketTraffic(context: TrafficContext): ModuleTraffic | und
     const operations = randomOperations(known, actor.account);
     memory.note(actor.account, operations);
     if (sealed?.key === undefined || !stream.chance(SEALED_CHANCE)) return sendOpen(actor, operations, { atUs });
-    const terms = { fee: feeOf(operations.length), atUs, validator: simulatedClient.pickValidator(atUs) };
+    const terms = { fee: feeOf(traffic.gasOf(operations)), atUs, validator: simulatedClient.pickValidator(atUs) };
     sealOperations(sealed, operations, { client: clientOf(actor), actor, ...terms });
   }
 

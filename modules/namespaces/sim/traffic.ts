@@ -67,7 +67,7 @@ export function startNamespaceTraffic(context: TrafficContext): ModuleTraffic {
     const onDone = (done: Outcome): void => {
       if (done.type === "final") noteResult({ isAppended: done.operationCodes[0] === 0 });
     };
-    const fee = offerFactor * feeOf(slots.length);
+    const fee = offerFactor * feeOf(traffic.gasOf(slots));
     if (sealed?.key === undefined || stream.chance(0.7))
       simulatedClient.send({ client, ...compose(traffic, actor, slots, { feeMax: BigInt(fee) }), onDone }, atUs);
     else sealOperations(sealed, slots, { client, actor, fee, atUs, validator: simulatedClient.pickValidator(atUs) }, onDone);

@@ -52,7 +52,7 @@ export function startProgramTraffic(context: TrafficContext): ModuleTraffic {
   const callers = callersOf(context);
   const draw = createCallDrawer(stream, callers);
   // With congestion fees, the fixed fee is soon too low.
-  const offerOf = (slots: Slots): number => (namesModule(scenario, "fees") ? 2_000 : 1) * feeOf(slots.length);
+  const offerOf = (slots: Slots): number => (namesModule(scenario, "fees") ? 2_000 : 1) * feeOf(traffic.gasOf(slots));
 
   function later(afterUs: number, act: (atUs: number) => void): void {
     const atUs = afterUs + stream.between(1, PAUSE_US_MAX);

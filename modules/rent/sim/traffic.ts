@@ -65,7 +65,7 @@ export function startSleepers(context: TrafficContext): ModuleTraffic {
   function send(actor: Actor, slots: readonly Operation[], atUs: number, onDone: (codes: readonly number[], atUs: number) => void): void {
     const report = (outcome: Outcome): void => onDone(outcome.type === "final" ? outcome.operationCodes : [], outcome.atUs);
     simulatedClient.later(atUs, () => {
-      const composed = compose(traffic, actor, slots, { expiryHeight: LATE, feeMax: BigInt(offerFactor * feeOf(slots.length)) });
+      const composed = compose(traffic, actor, slots, { expiryHeight: LATE, feeMax: BigInt(offerFactor * feeOf(traffic.gasOf(slots))) });
       simulatedClient.send({ client: FIRST_CLIENT + people.indexOf(actor), ...composed, onDone: report }, atUs);
     });
   }

@@ -127,7 +127,7 @@ class RollupTraffic {
     if (this.#sending.has(name)) return;
     this.#sending.add(name);
     // With congestion fees, installing the code takes prices to their highest.
-    const feeMax = BigInt((namesModule(scenario, "fees") ? 1_024 : 1) * feeOf(slots.length));
+    const feeMax = BigInt((namesModule(scenario, "fees") ? 1_024 : 1) * feeOf(traffic.gasOf(slots)));
     const composed = compose(traffic, actor, slots, { feeMax, expiryHeight: Height.of(simulatedClient.finalHeight + 10_000) });
     const running = this.#nodes.keys.flatMap((_, node) => (this.#nodes.applicationOf(node) === undefined ? [] : [node]));
     simulatedClient.send(

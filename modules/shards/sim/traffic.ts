@@ -55,7 +55,7 @@ export function startShardsTraffic(context: TrafficContext): ModuleTraffic {
         sealOperations(sealed, operations, {
           client,
           actor,
-          fee: feeOf(operations.length),
+          fee: feeOf(traffic.gasOf(operations)),
           atUs,
           validator: simulatedClient.pickValidator(atUs),
         });

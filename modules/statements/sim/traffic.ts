@@ -60,7 +60,7 @@ export function startStatementTraffic(context: TrafficContext): ModuleTraffic {
       if (simulatedClient.openCount >= OPEN_MAX) return;
       const [actor, other] = stream.chance(0.5) ? [first, second] : [second, first];
       const slots = draw(other);
-      const composed = compose(traffic, actor, slots, { feeMax: BigInt(offerFactor * feeOf(slots.length)) });
+      const composed = compose(traffic, actor, slots, { feeMax: BigInt(offerFactor * feeOf(traffic.gasOf(slots))) });
       simulatedClient.send({ client: FIRST_CLIENT + Number(actor === second), ...composed, onDone: () => undefined }, atUs);
     });
   }

@@ -74,7 +74,7 @@ export class PrivateTraffic {
         const slots = ledger === undefined ? [] : draw(ledger);
         if (slots.length === 0) return schedule(atUs);
         // With congestion fees, the fixed fee is soon too low.
-        const feeMax = BigInt((namesModule(scenario, "fees") ? 20 : 1) * feeOf(slots.length));
+        const feeMax = BigInt((namesModule(scenario, "fees") ? 20 : 1) * feeOf(traffic.gasOf(slots)));
         traffic.simulatedClient.send(
           { client, ...compose(traffic, actor, slots, { feeMax }), onDone: (done) => schedule(done.atUs) },
           atUs,

@@ -26,6 +26,8 @@ const FIRST = {
     visit: {},
     abort: { tag: t.u32, how: t.enum("error", "throw", "work", "veto") },
   },
+  // With the allowance of one gas, `abort` runs out of work as it does at its bound before revision 1.
+  gas: { abort: 1 },
   events: { rented: { owner: t.indexed(t.account), name, deposit: t.u128 }, released: { name, isExpired: t.bool } },
   errors: { occupied: "Choose another locker.", notOwner: "Sign with the owner's key.", aborted: "Nothing to do." },
 } as const;

@@ -1,0 +1,154 @@
+/** `work` of a module's context (GW4, GW9), its counterpart for modules with a legacy placement, and the callbacks of a module with a
+ *  cache (GW5). */
+
+import { SIGNATURE_WORK } from "../../types/fees/work.ts";
+import { costsIn } from "../../types/modules/costs.ts";
+import type { ModuleApi } from "../../types/modules/declaration.ts";
+import type { Changes } from "../../types/revisions.ts";
+import type { VerifyEd25519 } from "../../types/suites.ts";
+import type { Frame, Metering } from "../modules/frame.ts";
+import type { UndoLog } from "../tables/undo_log.ts";
+
+/** A unit of work is about 1 µs. Before revision 1, charges have no effect and every step may start. */
+export interface Work {
+  /** What the running handler or hook may still do. A loop in a hook stops before it is spent. */
+  readonly left: number;
+  /** GW9: false once the module's hooks have spent their `hookWork` in this block. Always true in a transaction. */
+  readonly canStep: boolean;
+  /** GW4: call it before a loop or a hash. It ends the handler with `workExceeded` if too little is left. The amount must follow from the
+   *  state and the arguments alone. */
+  charge(work: number): void;
+  /** Counts work that is done or cannot be refused, such as the reloads after a rollback. It never ends the handler, so an undo action may
+   *  call it. */
+  chargeAfter(work: number): void;
+}
+
+/** For code that runs outside a handler, and so cannot be aborted. */
+export interface LegacyWork extends Pick<Work, "canStep"> {
+  /** Counts the work, for the running transaction or else for the module's hooks. Returns false once the transaction has exceeded its
+   *  allowance: an operation that has changed nothing yet then returns `workExceeded`. */
+  charge(work: number): boolean;
+}
+
+export function workOf(api: ModuleApi, frame: Frame): Work {
+  const { work: meter } = frame;
+  const { hookWork } = costsIn(api);
+  return {
+    get left() {
+      const { workLeft, access } = frame;
+      return access === "read" ? workLeft : Math.min(workLeft, meter.left, meter.owner === api.id ? hookLeft() : workLeft);
+    },
+    get canStep() {
+      return hookLeft() > 0;
+    },
+    charge(work) {
+      if (meter.isOn) frame.charge(wholeOf(work));
+    },
+    chargeAfter(work) {
+      if (meter.isOn) meter.add(wholeOf(work));
+    },
+  };
+
+  function hookLeft(): number {
+    return meter.hookWorkLeft(api.id, hookWork);
+  }
+}
+
+export function legacyWorkOf(api: ModuleApi, { work: meter }: Frame): LegacyWork {
+  const { hookWork } = costsIn(api);
+  return {
+    get canStep() {
+      return meter.hookWorkLeft(api.id, hookWork) > 0;
+    },
+    charge(work) {
+      if (!meter.isOn) return true;
+      const owner = meter.claim(api.id);
+      meter.add(wholeOf(work));
+      meter.owner = owner;
+      return !meter.isExceeded;
+    },
+  };
+}
+
+/** The bounds of a module's calls, and how they count: `metering` for operations and block hooks, `own` for the other hooks. */
+export function meteringOf<Bounds extends Readonly<Record<"operation" | "beginBlock" | "endBlock", number>>>(
+  api: ModuleApi,
+  bounds: Bounds,
+  { pricedWork }: Changes,
+): { readonly work: Bounds; readonly metering?: Metering; readonly own?: Metering } {
+  if (!pricedWork) return { work: bounds };
+  const metering: Metering = { module: api.id, hasCache: hasCache(api), counts: "limited" };
+  // GW9: the step that begins with the last unit of `hookWork` still has the hook's own bound.
+  const { hookWork = 0 } = costsIn(api);
+  const hooks = { beginBlock: bounds.beginBlock + hookWork, endBlock: bounds.endBlock + hookWork };
+  return { work: { ...bounds, ...hooks, operation: Number.POSITIVE_INFINITY }, metering, own: { ...metering, counts: "own" } };
+}
+
+/** GW4. */
+export const verifierOf =
+  (verify: VerifyEd25519, work: Work): VerifyEd25519 =>
+  (publicKey, message, signature) => {
+    work.charge(SIGNATURE_WORK);
+    return verify(publicKey, message, signature);
+  };
+
+/** MK19, GW9. */
+export function attemptOf(
+  api: ModuleApi,
+  work: Work,
+  { frame, undo, countStep }: { readonly frame: Frame; readonly undo: UndoLog; readonly countStep: (id: number) => void },
+): (step: () => boolean, how?: { readonly cannotWait: boolean }) => boolean {
+  let depth = 0;
+  return (step, how) => {
+    if (frame.access === "write" && depth === 0 && how?.cannotWait !== true && !work.canStep) return false;
+    frame.spendToWrite(1);
+    if (frame.access === "write") countStep(api.id);
+    undo.open();
+    depth++;
+    const isKept = frame.attempt({ module: api.name, name: "attempt" }, step);
+    depth--;
+    if (isKept) undo.close();
+    else undo.rollBack();
+    // GW2: a step that has used up the allowance ends its operation too.
+    if (!isKept) work.charge(0);
+    return isKept;
+  };
+}
+
+/** GW5: a module that needs one with a cache has a cache too. */
+export const hasCache = (api: ModuleApi): boolean => costsIn(api).hasCache || api.needs.some(hasCache);
+
+/** GW5: the same callbacks, during which nothing of MK7 counts, whichever module's call they are a part of. */
+export function uncounted(callbacks: object, frame: Frame): object {
+  const own = callbacks as Readonly<Record<string, unknown>>;
+  const wrapped: Record<string, unknown> = {};
+  for (const name of memberNamesOf(callbacks)) {
+    const member = own[name];
+    if (typeof member !== "function") {
+      Object.defineProperty(wrapped, name, { get: () => own[name], enumerable: true });
+      continue;
+    }
+    wrapped[name] = (...given: unknown[]): unknown => {
+      const { isCached } = frame;
+      frame.isCached = true;
+      try {
+        return member.apply(callbacks, given);
+      } finally {
+        frame.isCached = isCached;
+      }
+    };
+  }
+  return wrapped;
+}
+
+function memberNamesOf(object: object | null): ReadonlySet<string> {
+  if (object === null || object === Object.prototype) return new Set();
+  const own = Object.getOwnPropertyNames(object).filter((name) => name !== "constructor");
+  return new Set([...own, ...memberNamesOf(Object.getPrototypeOf(object) as object | null)]);
+}
+
+function wholeOf(work: number): number {
+  if (!Number.isFinite(work) || work < 0) throw new TypeError(`work must be a number from 0, not ${work}`);
+  // No allowance is that large, and sums of such charges stay exact.
+  return Math.min(Math.ceil(work), 2 ** 32);
+}

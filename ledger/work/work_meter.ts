@@ -1,0 +1,149 @@
+/** Counts work from revision 1 on: against the running transaction's allowance (GW2), a module's hooks (GW9) and the block (GW10). It is
+ *  outside the undo log, so no rollback gives work back. */
+
+import { BLOCK_WORK_MAX, FUEL_GAS_WORK, WORK_BASE, WORK_PER_GAS } from "../../types/fees/work.ts";
+import { MODULE_ID_MAX } from "../../types/modules/limits.ts";
+
+const UNLIMITED = Number.POSITIVE_INFINITY;
+/** The id of the kernel, which has no hooks. */
+const NOBODY = 0;
+
+export class WorkMeter {
+  /** Whether `pricedWork` is in force. */
+  isOn = false;
+  /** Since the block or the dry run began. */
+  spent = 0;
+  /** The running transaction has asked for more than its allowance. */
+  isExceeded = false;
+  /** The id of the module whose hook is running, or 0. */
+  owner = NOBODY;
+  /** By module id, the work of its hooks in this block. */
+  readonly hooks = new Float64Array(MODULE_ID_MAX + 1);
+  /** The value of `spent` at which the allowance ends. */
+  #limit = UNLIMITED;
+  /** `spent` when the running transaction began, and the least that it takes from the block. */
+  #start = 0;
+  #least = 0;
+  /** What is left of the work that the transaction's prepaid gas has bought. */
+  #prepaid = 0;
+  #blockLeft = BLOCK_WORK_MAX;
+  /** The part of that which only the tail may use. */
+  #kept = 0;
+
+  /** Whether an allowance applies. */
+  get isLimited(): boolean {
+    return this.#limit !== UNLIMITED;
+  }
+
+  get left(): number {
+    return this.isExceeded ? 0 : this.#limit - this.spent;
+  }
+
+  /** Call before the first transaction of a block or a dry run. `fixed` is the work that its transactions cause whether they run or not. */
+  beginTransactions(fixed: number): void {
+    this.spent = 0;
+    this.#blockLeft = BLOCK_WORK_MAX - fixed;
+    this.#kept = 0;
+  }
+
+  /** GW10: until `beginTail`, transactions may use half of what the block has left. */
+  beginLane(): void {
+    this.#kept = Math.max(0, Math.floor(this.#blockLeft / 2));
+  }
+
+  beginTail(): void {
+    this.#kept = 0;
+  }
+
+  /** Opens the allowance of a transaction. */
+  begin(gas: number, slots: number): void {
+    if (!this.isOn) return;
+    const room = Math.max(0, this.#blockLeft - this.#kept);
+    // GW10: declared gas also stands for work that nothing counts.
+    const least = gas > slots ? WORK_PER_GAS * gas : 0;
+    this.isExceeded = least > room || this.#blockLeft < 0;
+    this.#least = this.isExceeded ? 0 : least;
+    this.#start = this.spent;
+    this.#limit = this.spent + Math.min(room, WORK_PER_GAS * gas + WORK_BASE);
+    this.#prepaid = 0;
+  }
+
+  end(): void {
+    if (!this.isOn) return;
+    this.#blockLeft -= Math.max(this.#least, this.spent - this.#start);
+    this.#limit = UNLIMITED;
+    this.isExceeded = false;
+  }
+
+  /** Counts work that is about to be done. Returns false, and counts nothing, if the allowance does not cover it. */
+  take(work: number): boolean {
+    if (this.spent + work > this.#limit) this.isExceeded = true;
+    if (this.isExceeded) return false;
+    this.add(work);
+    return true;
+  }
+
+  /** Counts work that cannot be refused. */
+  add(work: number): void {
+    if (!this.isOn) return;
+    this.spent += work;
+    this.hooks[this.owner] = (this.hooks[this.owner] as number) + work;
+    if (this.spent > this.#limit) this.isExceeded = true;
+  }
+
+  /** Outside transactions and other modules' hooks, the work from now on is that of this module's hooks. Returns the owner to restore. */
+  claim(module: number): number {
+    const { owner } = this;
+    if (owner === NOBODY && !this.isLimited) this.owner = module;
+    return owner;
+  }
+
+  /** GW9: what the hooks of this module may still spend. It has no bound in a transaction. */
+  hookWorkLeft(module: number, hookWork: number | undefined): number {
+    if (!this.isOn || hookWork === undefined || this.isLimited) return UNLIMITED;
+    return Math.max(0, hookWork - (this.hooks[module] as number));
+  }
+
+  /** MK37, GW10: returns false, and stops the transaction, unless the block has room for burning this much prepaid gas. */
+  prepay(gas: number): boolean {
+    if (!this.isOn) return true;
+    if (this.#least + FUEL_GAS_WORK * gas > this.#blockLeft - this.#kept) this.isExceeded = true;
+    this.#prepaid = WORK_PER_GAS * gas;
+    return !this.isExceeded;
+  }
+
+  /** GW10: gas that a module has burnt beside the transaction's own. */
+  countBurnt(gas: number): void {
+    this.#blockLeft -= FUEL_GAS_WORK * gas;
+  }
+
+  /** GW2: runs an operation with prepaid gas, which uses the work that this has bought before the transaction's allowance. */
+  withPrepaid(run: () => number): number {
+    if (!this.isLimited) return run();
+    const [before, lent] = [this.spent, Math.max(0, Math.min(this.#prepaid, this.#blockEnd - this.#limit))];
+    this.#limit += lent;
+    const code = run();
+    const used = Math.min(lent, this.spent - before);
+    this.#prepaid -= used;
+    this.#limit -= lent - used;
+    return code;
+  }
+
+  /** GW2: runs operations with an allowance of their own. If only the block was short of work, the caller's transaction stops too, so
+   *  that it cannot record a failure which is not the operations' fault. */
+  withOwn<R>(work: number, run: () => R): R {
+    if (!this.isOn) return run();
+    const [limit, before, wasExceeded] = [this.#limit, this.spent, this.isExceeded];
+    const end = this.isLimited ? this.#blockEnd : UNLIMITED;
+    this.#limit = Math.min(before + work, end);
+    const result = run();
+    this.isExceeded = wasExceeded || (this.isExceeded && before + work > end);
+    this.#limit = Math.min(limit + this.spent - before, Math.max(limit, end));
+    return result;
+  }
+
+  /** In a transaction: the value of `spent` at which the block has no work left for it. */
+  get #blockEnd(): number {
+    return this.#start + this.#blockLeft - this.#kept;
+  }
+}

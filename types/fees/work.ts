@@ -1,0 +1,40 @@
+/** The figures of priced work, which the ledger, nodes and the SDK share (ledger/work/SPEC.md). A unit of work is about 1 µs. */
+
+import { type AccountId, ZERO_HASH } from "../ids.ts";
+import type { Operation } from "../transactions/transaction.ts";
+
+/** GW2: a transaction's allowance is WORK_PER_GAS · gas + WORK_BASE. */
+export const WORK_PER_GAS = 8;
+export const WORK_BASE = 64;
+/** GW4: an Ed25519 check, and one side of a recorded movement. */
+export const SIGNATURE_WORK = 64;
+export const MOVEMENT_WORK = 20;
+
+/** GW1: of a long operation that declares none, and of a plan, which may have 128 signatures. */
+export const GAS_DEFAULT = 128;
+export const PLAN_GAS = 1_024;
+/** GW7. */
+export const BUNDLE_GAS_MAX = 16_384;
+/** GW7: what an open transaction takes of a block's gas beside its own, for its signature and WORK_BASE. */
+export const TRANSACTION_GAS = (SIGNATURE_WORK + WORK_BASE) / WORK_PER_GAS;
+
+/** GW10: the work of all transactions of a block, and of the hooks of all built-in modules. */
+export const BLOCK_WORK_MAX = 2 ** 20 + 2 ** 18;
+export const BLOCK_HOOK_WORK_MAX = 2 ** 19;
+/** GW10: what a block is charged for 64 bytes of a transaction, for decrypting a sealed one, and for a gas of fuel that was burnt. */
+export const SLOT_WORK = 2;
+export const OPENING_WORK = 192;
+export const FUEL_GAS_WORK = 4;
+
+/** GW3: the kind of a gas slot. It is not among OPERATION_KINDS, whose names the parameter `weights` accepts at every revision. */
+export const GAS_KIND = 12;
+export const SLOT_GAS_MAX = 65_535;
+
+/** An operation that does nothing, and adds this much gas to its transaction, from 1 to 65,535. Put it last. */
+export function gasSlot(gas: number): Operation {
+  if (!Number.isInteger(gas) || gas < 1 || gas > SLOT_GAS_MAX) throw new RangeError(`a gas slot has 1 to ${SLOT_GAS_MAX} gas, not ${gas}`);
+  return { kind: GAS_KIND, flags: 0, index: gas, asset: 0, account: ZERO_HASH as string as AccountId, amount: 0n, reference: 0 };
+}
+
+/** GW2: the least gas whose allowance covers this work. */
+export const gasForWork = (work: number): number => Math.max(0, Math.ceil((work - WORK_BASE) / WORK_PER_GAS));
