@@ -54,6 +54,7 @@ import { createNetworkHandlers } from "./network/handlers.ts";
 import { reportLinks } from "./network/linked_validators.ts";
 import { followValidators, startNetwork } from "./network/network.ts";
 import { ownStatusOf } from "./network/own_status.ts";
+import { createPeerBudgets } from "./network/peer_budgets.ts";
 import type { RenewableNetwork } from "./network/renewable_network.ts";
 import { createSyncClient, type SyncClient } from "./network/sync_client.ts";
 import { createSyncServer } from "./network/sync_server.ts";
@@ -156,7 +157,7 @@ async function assemble(config: NodeConfig, options: MachineOptions, cleanups: C
 }
 
 /** The parts that are created first, and depend on none of the later ones. */
-interface Base extends Records {
+interface Base extends ReturnType<typeof createRecords> {
   readonly openNetwork: MachineOptions["openNetwork"];
   readonly wrapPerform: MachineOptions["wrapPerform"];
   readonly distances: HeightDistances;
@@ -172,17 +173,17 @@ interface Base extends Records {
   readonly now: () => Moment;
 }
 
-type Records = ReturnType<typeof createRecords>;
-
 /** In-memory records for the RPC, the log, and validators that reconnect. */
 function createRecords() {
+  const busy = createBusyShare();
   return {
     tracker: createTransactionTracker(TRACKER_LIMITS),
     sealed: createSealedProgress(SEALED_PROGRESS_LIMITS),
     built: createBuiltBlocks(),
     latest: createLatestMessages(),
     views: createViewLog(),
-    busy: createBusyShare(),
+    busy,
+    budgets: createPeerBudgets(busy),
     summaries: createRecentSummaries(RECENT_SUMMARIES_MAX),
   };
 }
@@ -252,6 +253,7 @@ async function startTraffic(base: Base, driving: Driving): Promise<Traffic> {
     fromBatch,
     sharedChecks,
     answer,
+    budgets: base.budgets,
     activity,
     onLinkUp(validator) {
       inputs.submit({ type: "signaturesAsked", by: validator });
@@ -298,6 +300,7 @@ function startDriver(base: Base, traffic: Traffic, driving: Driving): void {
       activity.onFinalized(blocks);
       application.noteFinal(blocks, performance.now());
       built.noteFinal(blocks);
+      base.budgets.noteFinal(blocks);
       base.history.indexer?.noteFinal();
       machine.modules.onFinal();
       follow?.();

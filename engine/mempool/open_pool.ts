@@ -84,6 +84,7 @@ export interface OpenPool extends Pool {
   add(transaction: ParsedTransaction): AddResult;
   /** Does a transaction of this sender and nonce wait here? */
   hasNonce(transaction: Pick<ParsedTransaction, "sender" | "nonce">): boolean;
+  countOf(sender: string): number;
   /** How many transactions it has ever taken. */
   readonly addedCount: number;
   /** The head of the list in order of arrival. */
@@ -252,9 +253,9 @@ class BoundedPool implements OpenPool {
     return dropped;
   }
 
-  hasSender(sender: string): boolean {
-    return this.#senders.has(sender);
-  }
+  readonly hasSender = (sender: string): boolean => this.#senders.has(sender);
+
+  readonly countOf = (sender: string): number => this.#senders.get(sender)?.entries.size ?? 0;
 
   noncesOf(sender: string): readonly number[] {
     return [...(this.#senders.get(sender)?.entries.values() ?? [])].map(({ transaction }) => transaction.nonce);

@@ -9,8 +9,10 @@ export interface OpenWaiting extends Readonly<Waiting> {
   readonly deferred?: Readonly<Waiting> | undefined;
   /** Those of the deferred ones that our own clients sent. */
   readonly ownDeferred?: Readonly<Waiting> | undefined;
-  /** W9: each other validator's batches, without what is deferred. Undefined at a node that cannot tell its peers' transactions apart. */
+  /** W9: each other validator's batches, without what is deferred. Left out: all that waits counts in full. */
   readonly peers?: readonly Readonly<Waiting>[] | undefined;
+  /** W9: the node gets no batches, so other validators' transactions are among those that came by gossip. */
+  readonly isFullNode?: boolean;
 }
 
 /** M7, M8: keeps track of what is deferred. The replica implements it, since that takes the application's state. */

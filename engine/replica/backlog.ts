@@ -14,7 +14,7 @@ import { createGasBudget } from "./offer_flow.ts";
 
 /** M7: what a block limits by gas or by kind is backlog up to the limits of so many blocks. */
 export const NEXT_BLOCKS = 8;
-/** M7: while nothing is deferred, the pools are surveyed after this many executions. */
+/** M7: the pools are surveyed after this many executions. */
 const SURVEY_EXECUTIONS = 4;
 /** M7: after this many executions without a deferred transaction, arrivals are left to the next survey. Classifying each would add about
  *  a sixth to the replica's time for a transfer. */
@@ -24,14 +24,29 @@ const DEFERRED_POOL_PARTS = 16;
 /** M8: every sender may have this many. */
 export const SENDER_DEFERRED_MIN = 4;
 
-/** What is known since the pools were last walked. Later arrivals are added to it, and nothing is taken out. */
+/** A deferred transaction. It may have left the pools since. */
+interface Deferred {
+  readonly pooled: Pooled;
+  readonly bytes: number;
+  readonly isOwn: boolean;
+  /** Undefined in the open pool. */
+  readonly author: Waiting | undefined;
+}
+
+/** What is known since the pools were last walked. Later arrivals are added to it. Only senders with deferred transactions are kept up to
+ *  date after an execution. */
 interface Survey {
   readonly solvency: Solvency;
   readonly takeGas: ((transaction: ParsedTransaction) => boolean) | undefined;
   readonly deferred: Waiting;
   readonly ownDeferred: Waiting;
   readonly deferredByAuthor: Map<Waiting, Waiting>;
-  readonly deferredBySender: Map<string, number>;
+  readonly deferredBySender: Map<string, Deferred[]>;
+  /** What is not deferred. It is sorted by sender only once something is, so a calm chain does not pay for that. */
+  readonly unsorted: ParsedTransaction[];
+  readonly readyBySender: Map<string, ParsedTransaction[]>;
+  /** It replaces `solvency` for a sender that was classified again. */
+  readonly solvencyBySender: Map<string, Solvency>;
   memberCount: number;
   arrivalCount: number;
   executionCount: number;
@@ -51,7 +66,7 @@ export class Backlog implements BacklogTracker {
     const { batches, isObserver } = this.#context();
     const survey = this.#survey;
     const peers = batches.waitingByPeer.map((author) => without(author, survey?.deferredByAuthor.get(author)));
-    return { ...batches.total, deferred: survey?.deferred, ownDeferred: survey?.ownDeferred, peers: isObserver ? undefined : peers };
+    return { ...batches.total, deferred: survey?.deferred, ownDeferred: survey?.ownDeferred, peers, isFullNode: isObserver };
   }
 
   get isAlert(): boolean {
@@ -69,7 +84,8 @@ export class Backlog implements BacklogTracker {
   noteExecuted(): void {
     const survey = this.#survey;
     this.#calmCount++;
-    if (survey === undefined || survey.deferred.count > 0 || ++survey.executionCount >= SURVEY_EXECUTIONS) this.#walk();
+    if (survey === undefined || ++survey.executionCount >= SURVEY_EXECUTIONS) this.#walk();
+    else if (survey.deferred.count > 0) this.#update(survey);
   }
 
   /** M8. */
@@ -78,18 +94,21 @@ export class Backlog implements BacklogTracker {
     const { deferred, deferredBySender } = this.#survey;
     const countMax = this.#context().config.pool.countMax / DEFERRED_POOL_PARTS;
     if (deferred.count < countMax) return false;
-    return (deferredBySender.get(sender) ?? 0) >= Math.max(SENDER_DEFERRED_MIN, countMax / deferredBySender.size);
+    return (deferredBySender.get(sender)?.length ?? 0) >= Math.max(SENDER_DEFERRED_MIN, countMax / deferredBySender.size);
   }
 
   #begin(): Survey {
     const context = this.#context();
     this.#survey = {
-      solvency: createSolvency(context, { parentHash: context.blocks.execution.final.blockHash, lane: [] }),
+      solvency: solvencyAtExecuted(context),
       takeGas: createGasBudget(context.application.query("gasCounter"), NEXT_BLOCKS),
       deferred: { count: 0, bytes: 0 },
       ownDeferred: { count: 0, bytes: 0 },
       deferredByAuthor: new Map(),
       deferredBySender: new Map(),
+      unsorted: [],
+      readyBySender: new Map(),
+      solvencyBySender: new Map(),
       memberCount: 0,
       arrivalCount: 0,
       executionCount: 0,
@@ -119,30 +138,80 @@ export class Backlog implements BacklogTracker {
     const isRow = typeof pooled === "number";
     const sender = isRow ? rows.senderOf(pooled) : pooled.sender;
     if (sender === "" || (!isRow && pooled.keygen !== undefined)) return;
-    // The survey outlasts the step, so it keeps no view of a ring (SP7).
-    if (!survey.solvency.isDeferred(sender) && this.#isTaken(survey, isRow ? rows.copyOf(pooled) : pooled)) return;
+    const solvency = (survey.solvencyBySender.size > 0 ? survey.solvencyBySender.get(sender) : undefined) ?? survey.solvency;
+    if (!solvency.isDeferred(sender) && this.#take(survey, solvency, pooled)) return;
     const bytes = isRow ? rows.lengthOf(pooled) : pooled.bytes.length;
-    survey.deferredBySender.set(sender, (survey.deferredBySender.get(sender) ?? 0) + 1);
+    const entry = { pooled, bytes, isOwn, author: isRow ? rows.batchOf(pooled).author : undefined };
+    const queue = survey.deferredBySender.get(sender);
+    if (queue === undefined) survey.deferredBySender.set(sender, [entry]);
+    else queue.push(entry);
     this.#calmCount = 0;
-    add(survey.deferred, bytes);
-    if (isOwn) add(survey.ownDeferred, bytes);
-    if (!isRow) return;
-    const { author } = rows.batchOf(pooled);
-    survey.deferredByAuthor.set(author, add(survey.deferredByAuthor.get(author) ?? { count: 0, bytes: 0 }, bytes));
+    count(survey, entry, 1);
   }
 
-  #isTaken(survey: Survey, transaction: ParsedTransaction): boolean {
+  /** Counts the transaction as ready if the next blocks can take it. */
+  #take(survey: Survey, solvency: Solvency, pooled: Pooled): boolean {
+    const { batches, sealing } = this.#context();
+    // The survey outlasts the step, so it keeps no view of a ring (SP7).
+    const transaction = typeof pooled === "number" ? batches.rows.copyOf(pooled) : pooled;
     const { sender, changesCandidates } = transaction;
     if (changesCandidates && ++survey.memberCount > NEXT_BLOCKS * MEMBER_BLOCK_TRANSACTIONS_MAX) return false;
-    if (this.#context().sealing?.pool.hasSender(sender) === true) survey.solvency.noteSealed(sender);
-    return survey.solvency.check(transaction) === "pays" && survey.takeGas?.(transaction) !== false;
+    if (sealing?.pool.hasSender(sender) === true) solvency.noteSealed(sender);
+    if (solvency.check(transaction) !== "pays" || survey.takeGas?.(transaction) === false) return false;
+    survey.unsorted.push(transaction);
+    return true;
+  }
+
+  /** Classifies again the senders with deferred transactions that have lost a transaction, each up to its first that stays deferred. */
+  #update(survey: Survey): void {
+    const context = this.#context();
+    const { readyBySender } = survey;
+    for (const transaction of survey.unsorted.splice(0)) {
+      const ready = readyBySender.get(transaction.sender);
+      if (ready === undefined) readyBySender.set(transaction.sender, [transaction]);
+      else ready.push(transaction);
+    }
+    const solvency = solvencyAtExecuted(context);
+    for (const [sender, queue] of survey.deferredBySender) {
+      const before = readyBySender.get(sender) ?? [];
+      const waitingCount = context.pool.countOf(sender) + (context.batches.rows.noncesOf(sender)?.size ?? 0);
+      if (waitingCount === before.length + queue.length) continue;
+      const ready = before.filter((transaction) => this.#isWaiting(transaction, sender));
+      readyBySender.set(sender, ready);
+      survey.solvencyBySender.set(sender, solvency);
+      for (const transaction of ready) solvency.check(transaction);
+      const left: Deferred[] = [];
+      for (const entry of queue) {
+        const stays = this.#isWaiting(entry.pooled, sender) && (left.length > 0 || !this.#take(survey, solvency, entry.pooled));
+        if (stays) left.push(entry);
+        else count(survey, entry, -1);
+      }
+      if (left.length === 0) survey.deferredBySender.delete(sender);
+      else survey.deferredBySender.set(sender, left);
+    }
+    if (survey.deferred.count > 0) this.#calmCount = 0;
+  }
+
+  /** A row may belong to another transaction by now. If that has the same sender, it is miscounted until the next walk. */
+  #isWaiting(pooled: Pooled, sender: string): boolean {
+    const { pool, batches } = this.#context();
+    if (typeof pooled === "number") return batches.rows.isWaiting(pooled) && batches.rows.senderOf(pooled) === sender;
+    return pool.has(pooled.hash) || batches.has(pooled.hash);
   }
 }
 
-function add(waiting: Waiting, bytes: number): Waiting {
-  waiting.count++;
-  waiting.bytes += bytes;
-  return waiting;
+const solvencyAtExecuted = (context: Context): Solvency =>
+  createSolvency(context, { parentHash: context.blocks.execution.final.blockHash, lane: [] });
+
+function count(survey: Survey, { bytes, isOwn, author }: Deferred, sign: 1 | -1): void {
+  const add = (waiting: Waiting): Waiting => {
+    waiting.count += sign;
+    waiting.bytes += sign * bytes;
+    return waiting;
+  };
+  add(survey.deferred);
+  if (isOwn) add(survey.ownDeferred);
+  if (author !== undefined) survey.deferredByAuthor.set(author, add(survey.deferredByAuthor.get(author) ?? { count: 0, bytes: 0 }));
 }
 
 /** Some of the deferred ones may have been evicted since they were counted. */

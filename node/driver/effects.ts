@@ -161,7 +161,7 @@ export function createEffects(options: EffectsOptions): (effect: DriverEffect) =
         return undefined;
       case "dropped":
         tracker.noteDropped(effect.hash, effect.refusal);
-        options.admissionControl.noteDropped(effect.hash);
+        options.admissionControl.noteDropped(effect.hash, effect.refusal);
         return undefined;
       case "executed":
         options.unproven.noteExecuted(effect.block);

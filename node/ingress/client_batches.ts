@@ -11,7 +11,9 @@ import type { TransactionHash } from "../../types/ids.ts";
 import { type HashedTransactions, pickFrom } from "../../types/transactions/batch.ts";
 import { createPlainFields, type PlainReader } from "../../types/transactions/plain.ts";
 import { PAYLOAD_ADMISSION_LIMITS } from "../limits.ts";
-import { type AdmissionControl, type AdmissionRequest, workOf } from "./admission_control.ts";
+import type { AdmissionControl, AdmissionRequest } from "./admission_control.ts";
+import { addressOf } from "./client_addresses.ts";
+import { workOf } from "./pooled_backlog.ts";
 import { BUSY, STOPPING, type SubmitResult } from "./refusals.ts";
 import type { Arrival } from "./transaction_tracker.ts";
 
@@ -51,6 +53,13 @@ export interface ClientRequest {
   readonly arrivedAtMs: number;
   readonly admissionRequest: AdmissionRequest;
   readonly connection: string;
+  readonly address?: string | undefined;
+}
+
+/** Begins the admission of a request that has just arrived. */
+export function clientRequestOf(admissionControl: Pick<AdmissionControl, "admissionRequest">, connection: string): ClientRequest {
+  const address = addressOf(connection);
+  return { arrivedAtMs: performance.now(), admissionRequest: admissionControl.admissionRequest(address), connection, address };
 }
 
 export interface ClientBatches {
@@ -81,11 +90,17 @@ export function createClientBatches(options: ClientBatchesOptions): ClientBatche
   let isStopped = false;
 
   /** `settle` gets the refusals by position in `fresh`. */
-  function admitFresh(fresh: HashedTransactions, { arrivedAtMs, admissionRequest, connection }: ClientRequest, settle: Settle): void {
+  function admitFresh(fresh: HashedTransactions, request: ClientRequest, settle: Settle): void {
+    const { arrivedAtMs, admissionRequest, connection, address } = request;
     const count = fresh.transactions.length;
     const bytes = fresh.transactions.reduce((sum, { length }) => sum + length, 0);
     // A mean of whole bytes keeps the sums of work exact.
-    const each = { client: connection, work: workOf(PAYLOAD_ADMISSION_LIMITS, { count: 1, bytes: Math.round(bytes / count) }), offer: 1 };
+    const each = {
+      client: connection,
+      address,
+      work: workOf(PAYLOAD_ADMISSION_LIMITS, { count: 1, bytes: Math.round(bytes / count) }),
+      offer: 1,
+    };
     const whole = { ...each, work: count * each.work };
     const closed = isStopped ? STOPPING : waitingCount >= options.admissionsMax ? BUSY : admissionRequest.enter(whole);
     if (closed !== undefined) return settle(refuseAll(count, closed));

@@ -4,11 +4,14 @@
 import type { HashColumn } from "../../types/collections/hash_column.ts";
 import { HashMap } from "../../types/collections/hash_map.ts";
 import type { TransactionHash } from "../../types/ids.ts";
+import type { ClientAddresses } from "./client_addresses.ts";
 
 /** One client transaction, as admission control sees it. */
 export interface Submission {
   /** The sender; where the application has none, the connection. */
   readonly client: string;
+  /** W13: where its request came from. Left out: one address for all. */
+  readonly address?: string | undefined;
   readonly work: number;
   /** The offered fee as a multiple of the required fee, capped by the sender's balance. */
   readonly offer: number;
@@ -21,40 +24,60 @@ export interface ClientQueue {
   add(hash: TransactionHash, submission: Submission): void;
   /** `submission` is that of each. */
   addAll(hashes: HashColumn, submission: Submission): void;
-  /** Returns the transaction's work, or 0 if it is not from one of our clients. */
-  remove(hash: TransactionHash): number;
-  /** Returns the work of those that are from our clients. */
+  /** Returns undefined if the transaction is not from one of our clients. */
+  remove(hash: TransactionHash): Submission | undefined;
+  /** For final transactions. Returns the work of those that are from our clients. */
   removeAll(hashes: HashColumn): number;
   workOf(client: string): number;
   readonly work: number;
   readonly clientCount: number;
-  /** Whether the offer is at least twice the geometric mean of the pending ones, weighted by work. The mean is 1 when nothing waits. */
-  isOutbidBy(offer: number): boolean;
+  /** Whether the offer is at least twice the median of the pending ones, weighted by work. The median is 1 when nothing waits. Deferred
+   *  work waits for free, so as much of the highest offers is left out. */
+  isOutbidBy(offer: number, pending: { readonly deferredWork: number }): boolean;
 }
 
-/** Logarithms are rounded to steps of 4 %, so that their sums are exact. */
+/** Offers are grouped by their logarithms, in steps of 4 %. */
 const STEPS_PER_DOUBLING = 16;
 
 const stepsOf = (offer: number): number => Math.round(STEPS_PER_DOUBLING * Math.log2(offer));
 
-export function createClientQueue(countMax: number): ClientQueue {
+function addTo<Key>(sums: Map<Key, number>, key: Key, change: number): void {
+  const sum = (sums.get(key) ?? 0) + change;
+  if (sum > 0) sums.set(key, sum);
+  else sums.delete(key);
+}
+
+export function createClientQueue(countMax: number, addresses: Pick<ClientAddresses, "notePooled" | "notePaid">): ClientQueue {
   const waiting = new HashMap<Submission>(countMax);
   const byClient = new Map<string, number>();
+  /** The work that offers more than the fee, by steps. */
+  const byOffer = new Map<number, number>();
   let work = 0;
-  let offerSteps = 0;
 
-  function count({ client, work: own, offer }: Submission, times: number): void {
+  function count({ client, address = "", work: own, offer }: Submission, times: number): void {
     work += times * own;
-    offerSteps += times * own * stepsOf(offer);
-    const left = (byClient.get(client) ?? 0) + times * own;
-    if (left > 0) byClient.set(client, left);
-    else byClient.delete(client);
+    addTo(byClient, client, times * own);
+    if (offer > 1) addTo(byOffer, stepsOf(offer), times * own);
+    addresses.notePooled(address, times * own);
   }
 
-  function forget(known: Submission | undefined): number {
-    if (known === undefined) return 0;
-    count(known, -1);
-    return known.work;
+  function forget(known: Submission | undefined): Submission | undefined {
+    if (known !== undefined) count(known, -1);
+    return known;
+  }
+
+  function forgetFinal(known: Submission | undefined, times: number): void {
+    if (known === undefined) return;
+    count(known, -times);
+    addresses.notePaid(known.address ?? "", times * known.work);
+  }
+
+  function isOutbidBy(offer: number, { deferredWork }: { readonly deferredWork: number }): boolean {
+    const outbidSteps = stepsOf(offer) - STEPS_PER_DOUBLING;
+    if (outbidSteps < 0) return false;
+    let outbid = work;
+    for (const [steps, each] of byOffer) if (steps > outbidSteps) outbid -= each;
+    return 2 * outbid >= work - deferredWork;
   }
 
   return {
@@ -69,9 +92,21 @@ export function createClientQueue(countMax: number): ClientQueue {
     },
     remove: (hash) => forget(waiting.take(hash)),
     removeAll(hashes) {
-      let removed = 0;
-      for (let position = 0, { length } = hashes; position < length; position++) removed += forget(waiting.takeAt(hashes, position));
-      return removed;
+      const before = work;
+      // The transactions of a batch share their submission, and are counted together.
+      let run: Submission | undefined;
+      let times = 0;
+      for (let position = 0, { length } = hashes; position < length; position++) {
+        const known = waiting.takeAt(hashes, position);
+        if (known !== run) {
+          forgetFinal(run, times);
+          run = known;
+          times = 0;
+        }
+        times++;
+      }
+      forgetFinal(run, times);
+      return before - work;
     },
     workOf: (client) => byClient.get(client) ?? 0,
     get work() {
@@ -80,6 +115,6 @@ export function createClientQueue(countMax: number): ClientQueue {
     get clientCount() {
       return byClient.size;
     },
-    isOutbidBy: (offer) => stepsOf(offer) >= STEPS_PER_DOUBLING + (work === 0 ? 0 : offerSteps / work),
+    isOutbidBy,
   };
 }

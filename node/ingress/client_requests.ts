@@ -6,7 +6,7 @@ import { joinColumns } from "../../types/collections/hash_column.ts";
 import type { Sequence } from "../../types/collections/sequence.ts";
 import { batchEndOf } from "../../types/transactions/batch.ts";
 import type { AdmissionControl } from "./admission_control.ts";
-import { BatchResults, type ClientBatches } from "./client_batches.ts";
+import { BatchResults, type ClientBatches, clientRequestOf } from "./client_batches.ts";
 import type { SubmitResult } from "./refusals.ts";
 import type { TransactionIngress } from "./transaction_ingress.ts";
 
@@ -21,7 +21,7 @@ export function createClientRequests(parts: {
   const { batches, ingress, admissionControl } = parts;
   return async (transactions, connection = "") => {
     if (!batches.takes(transactions)) return ingress.fromClient(transactions, connection);
-    const request = { arrivedAtMs: performance.now(), admissionRequest: admissionControl.admissionRequest(), connection };
+    const request = clientRequestOf(admissionControl, connection);
     const results: Promise<BatchResults>[] = [];
     for (let start = 0; start < transactions.length; ) {
       if (start > 0) await new Promise<void>((resolve) => setImmediate(resolve));

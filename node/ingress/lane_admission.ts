@@ -11,21 +11,20 @@ export function joinAdmissionControls({
   readonly sealed: AdmissionControl;
 }): AdmissionControl {
   return {
-    admissionRequest() {
-      const admissionRequests = { open: open.admissionRequest(), sealed: sealed.admissionRequest() };
+    admissionRequest(address) {
+      const admissionRequests = { open: open.admissionRequest(address), sealed: sealed.admissionRequest(address) };
       return {
         enter: (submission) => (submission.isSealed === true ? admissionRequests.sealed : admissionRequests.open).enter(submission),
+        checkSource: () => admissionRequests.open.checkSource?.() ?? admissionRequests.sealed.checkSource?.(),
       };
     },
     leave: (submission, hash, refusal) => (submission.isSealed === true ? sealed : open).leave(submission, hash, refusal),
     noteWaiting: open.noteWaiting,
     // A request's lane is unknown before it is read, and large requests mostly hold open transactions.
-    get refusal() {
-      return open.refusal;
-    },
-    noteDropped(hash) {
-      open.noteDropped(hash);
-      sealed.noteDropped(hash);
+    refusalFor: (address) => open.refusalFor(address),
+    noteDropped(hash, refusal) {
+      open.noteDropped(hash, refusal);
+      sealed.noteDropped(hash, refusal);
     },
     noteFinal(blocks) {
       open.noteFinal(blocks);

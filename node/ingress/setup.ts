@@ -124,8 +124,8 @@ export function createNodeIngress(parts: {
     workers,
     admissionControl,
     urgent: createUrgentAdmission(machine),
-    submissionOf: (transaction, connection) =>
-      submissionOf(application.application, transaction, { connection, openLimits: openLimitsOf(machine) }),
+    submissionOf: (transaction, connection, address) =>
+      submissionOf(application.application, transaction, { connection, address, openLimits: openLimitsOf(machine) }),
     isPending: (hash) => replica.isPending(hash),
     sharesChecks: parts.config.signatures === "shared",
     isFinal: (transaction) =>

@@ -3,7 +3,7 @@
 
 import type { Sender } from "../../types/sender.ts";
 
-/** A validator's peer key, or one name for all other peers, which anybody can multiply. */
+/** A validator's peer key, or one name for all other peers, which anybody can multiply, or for a rank of clients (W12). */
 export type CheckSource = string;
 
 /** Undefined for our own checks, which have no window. */

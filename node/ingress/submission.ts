@@ -4,20 +4,25 @@ import type { Application, ParsedTransaction } from "../../types/application.ts"
 import { BELOW_PRICES } from "../../types/fees/refusals.ts";
 import { feeClassOf } from "../../types/sealing/envelope.ts";
 import { SEALED_ADMISSION_LIMITS } from "../limits.ts";
-import { type AdmissionLimits, workOf } from "./admission_control.ts";
+import type { AdmissionLimits } from "./admission_control.ts";
 import type { Submission } from "./client_queue.ts";
+import { workOf } from "./pooled_backlog.ts";
 
 /** An offer above the required fee counts only as far as the sender's balance covers it. Undefined: the transaction is exempt. */
 export function submissionOf(
   application: Pick<Application, "query" | "check">,
   transaction: ParsedTransaction,
-  { connection, openLimits }: { readonly connection: string; readonly openLimits: AdmissionLimits },
+  {
+    connection,
+    address,
+    openLimits,
+  }: { readonly connection: string; readonly address: string | undefined; readonly openLimits: AdmissionLimits },
 ): Submission | undefined {
   const { sender, bytes, sealed, keygen, readinessProof } = transaction;
   if (keygen !== undefined || readinessProof !== undefined) return undefined;
   const size = { count: 1, bytes: bytes.length };
   if (sealed !== undefined)
-    return { client: sender, work: workOf(SEALED_ADMISSION_LIMITS, size), offer: 2 ** feeClassOf(sealed), isSealed: true };
+    return { client: sender, address, work: workOf(SEALED_ADMISSION_LIMITS, size), offer: 2 ** feeClassOf(sealed), isSealed: true };
   const terms = application.query("fees", transaction);
   const { fee, offered, atFloors = fee } = terms;
   const mayOutbid = atFloors > 0n && offered >= 2n * atFloors;
@@ -25,6 +30,7 @@ export function submissionOf(
   const checked = mayOutbid || mayBePricedOut ? application.check(transaction, offered - fee) : undefined;
   return {
     client: sender === "" ? connection : sender,
+    address,
     work: workOf(openLimits, size),
     offer: mayOutbid && checked?.ok === true ? Number(offered / atFloors) : 1,
     isPricedOut: checked?.ok === false && checked.refusal === BELOW_PRICES,

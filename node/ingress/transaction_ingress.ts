@@ -19,7 +19,7 @@ import type { PenaltyReason, Sender } from "../../types/sender.ts";
 import type { TransactionIngressLimits } from "../limits.ts";
 import type { SealingKeyInUse } from "../machine/sealing_setup.ts";
 import type { AdmissionControl } from "./admission_control.ts";
-import type { ClientRequest } from "./client_batches.ts";
+import { type ClientRequest, clientRequestOf } from "./client_batches.ts";
 import type { Submission } from "./client_queue.ts";
 import { isPeersFault, type PeerCheck, type PeerContext, type PeerVerdict, together } from "./peer_verdict.ts";
 import { BAD_SIGNATURE, BUSY, STOPPING, type SubmitResult, UNFORWARDED_CODES } from "./refusals.ts";
@@ -43,7 +43,7 @@ export interface TransactionIngressOptions extends PeerContext {
   /** W7. Without it, every transaction is ordinary. */
   readonly urgent?: UrgentAdmission | undefined;
   /** Returns undefined if the transaction is exempt from admission control. */
-  readonly submissionOf: (transaction: ParsedTransaction, connection: string) => Submission | undefined;
+  readonly submissionOf: (transaction: ParsedTransaction, connection: string, address: string | undefined) => Submission | undefined;
   readonly isPending: (hash: TransactionHash) => boolean;
   /** SP12: a pending transaction may be merely attested, so it is checked when it comes by gossip or by hash. */
   readonly sharesChecks?: boolean;
@@ -229,7 +229,7 @@ export function createTransactionIngress(options: TransactionIngressOptions): Tr
   }
 
   async function fromClient(encoded: readonly Uint8Array[], connection = ""): Promise<readonly SubmitResult[]> {
-    const request = { arrivedAtMs: performance.now(), admissionRequest: options.admissionControl.admissionRequest(), connection };
+    const request = clientRequestOf(options.admissionControl, connection);
     const urgentRequest = urgent?.request();
     const results: Promise<readonly SubmitResult[]>[] = [];
     for (let start = 0; start < encoded.length; start += SLICE) {
@@ -241,7 +241,7 @@ export function createTransactionIngress(options: TransactionIngressOptions): Tr
 
   function admitSlice(
     encoded: readonly Uint8Array[],
-    { arrivedAtMs, admissionRequest, connection }: ClientRequest,
+    { arrivedAtMs, admissionRequest, connection, address }: ClientRequest,
     urgentRequest: UrgentRequest | undefined,
   ): Promise<readonly SubmitResult[]> {
     const { promise, resolve } = Promise.withResolvers<readonly SubmitResult[]>();
@@ -256,7 +256,7 @@ export function createTransactionIngress(options: TransactionIngressOptions): Tr
       const refusal = options.refusalOf(parsed.transaction);
       if (refusal !== undefined) return { hash, refusal };
       if (isStopped) return { hash, refusal: STOPPING };
-      const submission = options.submissionOf(parsed.transaction, connection);
+      const submission = options.submissionOf(parsed.transaction, connection, address);
       const closed = admissionCount >= limits.admissionsMax ? BUSY : submission && admissionRequest.enter(submission);
       const leave = (refusal: Refusal | undefined): void => {
         if (submission !== undefined && closed === undefined)
@@ -279,10 +279,8 @@ export function createTransactionIngress(options: TransactionIngressOptions): Tr
     const verdicts = ahead.map(({ candidate: { transaction } }) => ({ transaction, refusal: undefined }));
     for (const { transaction } of verdicts) verified.add(transaction.hash);
     submitForClients(verdicts, ahead, arrivedAtMs);
-    check(
-      queued.map(({ candidate }) => candidate),
-      (checked) => submitForClients(checked, queued, arrivedAtMs),
-    );
+    const candidates = queued.map(({ candidate }) => candidate);
+    check(candidates, (checked) => submitForClients(checked, queued, arrivedAtMs), admissionRequest.checkSource?.());
     return promise;
   }
 

@@ -10,13 +10,13 @@ import type { Proposal } from "../../types/blocks/block.ts";
 import type { ValidatorIndex } from "../../types/ids.ts";
 import type { Message } from "../../types/message.ts";
 import type { Sender } from "../../types/sender.ts";
-import type { SyncResponse } from "../../types/sync/sync.ts";
-import type { SyncRequest } from "../../types/sync/sync_request.ts";
 import { shareGossip } from "../ingress/gossip_share.ts";
 import type { TransactionIngress } from "../ingress/transaction_ingress.ts";
 import { SIGNATURE_QUEUE_LIMITS } from "../limits.ts";
 import type { ActivityLog } from "../operator/activity_log.ts";
 import type { ArrivalHandlers } from "./arrivals.ts";
+import type { PeerBudgets } from "./peer_budgets.ts";
+import type { SyncServer } from "./sync_server.ts";
 
 export function createNetworkHandlers(parts: {
   readonly submit: (input: ReplicaInput) => void;
@@ -25,7 +25,8 @@ export function createNetworkHandlers(parts: {
   readonly fromBatch: TransactionIngress["fromGossip"];
   /** Undefined if this node checks every signature, and so ignores attestations. */
   readonly sharedChecks: Pick<SharedChecks, "onAttestation"> | undefined;
-  readonly answer: (request: SyncRequest) => Promise<SyncResponse>;
+  readonly answer: SyncServer;
+  readonly budgets: PeerBudgets;
   readonly activity: Pick<ActivityLog, "onNetworkEvent" | "onUnreadable">;
   /** A validator's link came up: it gets our latest messages, which it missed. */
   readonly onLinkUp: (validator: ValidatorIndex) => void;
@@ -38,12 +39,23 @@ export function createNetworkHandlers(parts: {
   readonly wantsGossip: () => boolean;
   readonly busyShare: () => number;
 }): ArrivalHandlers {
-  const { submit, ingress, activity } = parts;
-  const fromPeer = shareGossip(
+  const { submit, ingress, activity, budgets } = parts;
+  const withinShare = shareGossip(
     // On a validator's direct link the sender is the author. With gossip the author is unknown.
     (sender, transactions) => (sender.type === "validator" ? parts.fromBatch : ingress.fromGossip)(sender, transactions),
     SIGNATURE_QUEUE_LIMITS.bytesMax,
   );
+  const fromPeer: TransactionIngress["fromGossip"] = (sender, transactions) =>
+    budgets.takeTransactions(sender, transactions) ? withinShare(sender, transactions) : Promise.resolve(false);
+
+  const answer: SyncServer = async (request, onSlice) => {
+    try {
+      return await parts.answer(request, onSlice);
+    } catch (error) {
+      activity.onUnreadable(error);
+      throw error;
+    }
+  };
 
   function onMessage(from: Sender, message: Message): void {
     switch (message.type) {
@@ -72,6 +84,7 @@ export function createNetworkHandlers(parts: {
         if (from.type === "validator") submit({ type: "signaturesAsked", by: from.validator });
         return;
       case "list":
+        return budgets.paceList(from, message.list, () => submit({ type: "sealing", from, message }));
       case "shares":
       case "seeds":
       case "openingRequest":
@@ -86,14 +99,7 @@ export function createNetworkHandlers(parts: {
   return {
     onMessage,
     onGossipedTransactions: fromPeer,
-    onRequest: async (_from, request) => {
-      try {
-        return await parts.answer(request);
-      } catch (error) {
-        activity.onUnreadable(error);
-        throw error;
-      }
-    },
+    onRequest: (from, request) => budgets.paceRequest(from, request, answer),
     onPeerStatus: (peer, status) => submit({ type: "peerStatus", peer, status }),
     onPeerGone: (peer) => submit({ type: "peerGone", peer }),
     onValidatorLink: (validator, isUp) => {

@@ -54,10 +54,14 @@ interface ReadRange {
   readonly certificates: Certificate[];
 }
 
+/** `onSlice` gets each span of time for which the request has had the main thread. */
+export type SyncServer = (request: SyncRequest, onSlice?: (ms: number) => void) => Promise<SyncResponse>;
+
 /** The server as a node uses it: large ranges are read in slices. */
-export function createSyncServer(options: SyncServerOptions): (request: SyncRequest) => Promise<SyncResponse> {
+export function createSyncServer(options: SyncServerOptions): SyncServer {
   const answer = createSlicedSyncServer(options);
-  return (request) => (request.type === "parts" ? servePages(options.store, request.names) : runInSlices(answer(request)));
+  return (request, onSlice) =>
+    request.type === "parts" ? servePages(options.store, request.names) : runInSlices(answer(request), undefined, onSlice);
 }
 
 /** The server without promises, for drivers with virtual time. */

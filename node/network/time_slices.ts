@@ -4,12 +4,18 @@
 /** One slice delays a vote about as long as verifying a certificate does. */
 export const SLICE_MS = 2;
 
-/** Runs `work` to its end; where it yields, the event loop may have its turn. */
-export async function runInSlices<Result>(work: Generator<undefined, Result, undefined>, nowMs = () => performance.now()): Promise<Result> {
+/** Runs `work` to its end; where it yields, the event loop may have its turn. `onSlice` gets the duration of each slice. */
+export async function runInSlices<Result>(
+  work: Generator<undefined, Result, undefined>,
+  nowMs = () => performance.now(),
+  onSlice?: (ms: number) => void,
+): Promise<Result> {
   let beganMs = nowMs();
   for (let step = work.next(); ; step = work.next()) {
+    const ms = nowMs() - beganMs;
+    if (step.done !== true && ms < SLICE_MS) continue;
+    onSlice?.(ms);
     if (step.done === true) return step.value;
-    if (nowMs() - beganMs < SLICE_MS) continue;
     await new Promise((resolve) => setImmediate(resolve));
     beganMs = nowMs();
   }

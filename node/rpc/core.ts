@@ -77,8 +77,8 @@ export interface NodeCore {
   readonly genesis: Genesis;
   /** One result for each transaction, in order. Never rejects. */
   submit(transactions: readonly Uint8Array[], connection?: string): Promise<Sequence<SubmitResult>>;
-  /** W2: why admission control rejects large requests without reading them; undefined while it accepts them. */
-  readonly closed: Refusal | undefined;
+  /** W2: why admission control rejects this client's large requests without reading them; undefined while it accepts them. */
+  closedTo(connection: string): Refusal | undefined;
   /** W7: urgent transactions since the start that were admitted although admission control refused them. */
   urgentPastLimit(): number;
   transaction(hash: TransactionHash): TransactionStatus;

@@ -15,6 +15,7 @@ import type { ViewLog } from "../driver/view_log.ts";
 import type { ReadContents } from "../history/contents.ts";
 import type { HistoryIndexer } from "../history/indexer.ts";
 import type { AdmissionControl } from "../ingress/admission_control.ts";
+import { addressOf } from "../ingress/client_addresses.ts";
 import type { ClientBatches } from "../ingress/client_batches.ts";
 import { createClientRequests } from "../ingress/client_requests.ts";
 import type { TransactionIngress } from "../ingress/transaction_ingress.ts";
@@ -42,7 +43,7 @@ interface NodeParts {
   readonly replica: Replica;
   readonly network: Network;
   readonly ingress: TransactionIngress;
-  readonly admissionControl: Pick<AdmissionControl, "refusal" | "admissionRequest">;
+  readonly admissionControl: Pick<AdmissionControl, "refusalFor" | "admissionRequest">;
   readonly clientBatches: ClientBatches;
   readonly tracker: TransactionTracker;
   readonly sealed: SealedProgress;
@@ -69,9 +70,7 @@ export function createNodeCore(parts: NodeParts): NodeCore {
     chainId: identity.chainId,
     genesis: identity.genesis,
     submit: createClientRequests({ batches: parts.clientBatches, ingress, admissionControl: parts.admissionControl }),
-    get closed() {
-      return parts.admissionControl.refusal;
-    },
+    closedTo: (connection) => parts.admissionControl.refusalFor(addressOf(connection)),
     urgentPastLimit: () => ingress.urgent?.pastLimitCount ?? 0,
     transaction: createStatusReader(parts),
     sealedTimesOf: sealed.timesOf,

@@ -1,5 +1,5 @@
 /** The node's own admission control (W1 to W6, W9, W10, W12) in front of a simulated validator, where the scenario asks for it. Urgent
- *  transactions pass (W7). Signature checks take no time here, so nothing waits for them. */
+ *  transactions pass (W7). Signature checks take no time here, so nothing waits for them. All clients have one address, as behind a proxy. */
 
 import type { ExecutedBlock, Replica } from "../../engine/replica/interface.ts";
 import { type AdmissionControl, type AdmissionRequest, createAdmissionControl } from "../../node/ingress/admission_control.ts";
@@ -66,7 +66,7 @@ export function createSimulatedAdmission(parts: {
       if (fresh.length > 0) control.noteFinal(fresh);
     },
     enter(transaction, request) {
-      const submission = submissionOf(application, transaction, { connection: "", openLimits: limits });
+      const submission = submissionOf(application, transaction, { connection: "", address: undefined, openLimits: limits });
       if (submission === undefined) return undefined;
       const refusal = request.enter(submission);
       if (refusal === undefined) entered.set(transaction.hash, submission);

@@ -287,7 +287,7 @@ export function createEffects(parts: EffectsParts): Effects {
         case "batchAdmitted":
           return clientBatches.onAdmitted(effect.requestId, effect.refusals);
         case "dropped":
-          admission?.control.noteDropped(effect.hash);
+          admission?.control.noteDropped(effect.hash, effect.refusal);
           return host.emit({ atUs: host.scheduler.nowUs, validator, ...effect });
         case "ordered":
         case "opened":

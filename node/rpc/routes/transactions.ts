@@ -69,7 +69,7 @@ export const transactionRoutes = (core: NodeCore): ServedRoute[] => [
 /** W2: rejects a large request before reading its body. A small body is read, since it may hold a transaction that is known already. */
 function refuseUnread(context: Context, core: NodeCore): Response | undefined {
   if (Number(context.req.header("content-length") ?? 0) <= ALWAYS_READ_BYTES_MAX) return undefined;
-  const { closed } = core;
+  const closed = core.closedTo(connectionOf(context));
   return closed === undefined ? undefined : failureResponse(refused(closed));
 }
 

@@ -2,7 +2,7 @@
 
 import t from "tap";
 import { hashEach, hashTransaction } from "../../../crypto/hashes.ts";
-import { ALERT_EXECUTIONS, NEXT_BLOCKS } from "../../../engine/replica/backlog.ts";
+import { ALERT_EXECUTIONS, Backlog, NEXT_BLOCKS } from "../../../engine/replica/backlog.ts";
 import { BLOCK_GAS_MAX } from "../../../types/fees/prices.ts";
 import { createBuiltCluster } from "../../support/built_cluster.ts";
 import { TEST_CONFIG } from "../../support/cluster.ts";
@@ -72,6 +72,31 @@ t.test("M7: a validator's deferred rows do not count among its batches, and all 
   cluster.run({ forMs: 2_000, until: () => node.replica.waiting.count <= 5 });
   t.equal(node.replica.waiting.deferred.count, node.replica.waiting.count - 1, "after each execution one more is ready");
   t.ok(cluster.run({ forMs: 2_000, until: () => transactions.map(hashTransaction).every(isFinal) }));
+});
+
+t.test("M7: between two surveys, an execution classifies again only what it has changed", async (t) => {
+  const { cluster, node, squat, bring } = clusterOf({ blockTransactionsMax: 2 });
+  const transactions = [...times(60, (nonce) => squat(1, nonce)), ...times(100, () => cluster.transfer(2))];
+  for (const each of cluster.nodes) bring(each, transactions);
+  // Each transaction that is found ready is asked for its gas.
+  let classifiedCount = 0;
+  const { query } = node.application;
+  const { noteExecuted } = Backlog.prototype;
+  const counts = [];
+  const watched = new Set();
+  node.application.query = (asked, ...rest) => (asked === "gasCounter" ? () => ++classifiedCount && 0 : query(asked, ...rest));
+  t.teardown(() => Object.assign(Backlog.prototype, { noteExecuted }));
+  Backlog.prototype.noteExecuted = function () {
+    classifiedCount = 0;
+    noteExecuted.call(this);
+    if (classifiedCount > 0) watched.add(this);
+    if (watched.has(this)) counts.push(classifiedCount);
+  };
+  cluster.run({ forMs: 2_000, until: () => counts.length >= 12 });
+  t.same(
+    counts.slice(0, 12).map((count) => (count > 50 ? "all" : count <= 1)),
+    times(12, (index) => (index % 4 === 0 ? "all" : true)),
+  );
 });
 
 t.test("M7: on a calm chain a first burst is found within four executions, and the next one on arrival", async (t) => {

@@ -1,8 +1,9 @@
 /** Admission control, alone on a clock of the test's own, and in a simulated chain where clients come again when they are told to. */
 
 import t from "tap";
-import { type AdmissionControlOptions, createAdmissionControl, workOf } from "../../../node/ingress/admission_control.ts";
+import { type AdmissionControlOptions, createAdmissionControl } from "../../../node/ingress/admission_control.ts";
 import type { Submission } from "../../../node/ingress/client_queue.ts";
+import { workOf } from "../../../node/ingress/pooled_backlog.ts";
 import { createWorkRate } from "../../../node/ingress/work_rate.ts";
 import { ADMISSION_LIMITS, PAYLOAD_ADMISSION_LIMITS } from "../../../node/limits.ts";
 import type { Refusal } from "../../../types/application.ts";
@@ -51,10 +52,10 @@ t.test("W1: admission control rejects above the backlog bound, and admits again 
   state.count = FULL - 1;
   t.equal(codeFor("a"), undefined);
   t.equal(codeFor("b"), "busy");
-  t.match(admissionControl.refusal, { code: "busy", canRetry: true });
+  t.match(admissionControl.refusalFor(), { code: "busy", canRetry: true });
   state.count = FULL / 4;
   t.equal(codeFor("b"), undefined);
-  t.equal(admissionControl.refusal, undefined);
+  t.equal(admissionControl.refusalFor(), undefined);
 });
 
 t.test("W1: before anything is measured, half as many transactions of 64 transfers get in as single transfers", async (t) => {
@@ -114,10 +115,10 @@ t.test(
       ...{ lane: "open", limits: ADMISSION_LIMITS, validatorCount: 4, deltaMs: () => 1_000, whyNotFinal: () => null },
       ...{ waiting: () => ({ count: FULL / 2 + 5, bytes: 0 }), nowMs: () => nowMs, random: () => 0.5 },
     });
-    t.equal(control.refusal?.retryAfterMs, 10);
+    t.equal(control.refusalFor()?.retryAfterMs, 10);
     nowMs = 200;
     control.noteFinal([{ header: { transactionCount: 1, sealedCount: 0, bodyBytes: 0 }, receipts: [] }]);
-    t.equal(control.refusal?.retryAfterMs, 100);
+    t.equal(control.refusalFor()?.retryAfterMs, 100);
   },
 );
 

@@ -1,7 +1,8 @@
 /** A chain in which nothing but work takes time, for tests of admission control: every validator has it, clients offer more than fits and
  *  come again when they were told to, and blocks take what is in the pool when a view begins. Time is simulated. */
 
-import { type AdmissionControl, createAdmissionControl, workOf } from "../../../node/ingress/admission_control.ts";
+import { type AdmissionControl, createAdmissionControl } from "../../../node/ingress/admission_control.ts";
+import { workOf } from "../../../node/ingress/pooled_backlog.ts";
 import { ADMISSION_LIMITS, SEALED_ADMISSION_LIMITS } from "../../../node/limits.ts";
 import type { TransactionHash } from "../../../types/ids.ts";
 import { hashNamed } from "../../support/named_hash.ts";

@@ -31,8 +31,8 @@ t.test("W9: deferred transactions are no backlog, and one peer counts for a shar
     ["both, beside a few of our own", { ...of(2 * many + 20), peers: [of(many)] }, 20, undefined],
     ["our clients' ready ones", { ...of(FULL), peers: [] }, FULL, "busy"],
     ["all validators' shares with ours", { ...of(FULL), peers: [of(FULL / 4), of(FULL / 4), of(FULL / 4)] }, FULL / 4, "busy"],
-    ["gossip at a full node", of(FULL), 0, "busy"],
-    ["deferred gossip at a full node", { ...of(many), deferred: of(many) }, 0, undefined],
+    ["a pool that counts in full", of(FULL), 0, "busy"],
+    ["deferred gossip at a full node", { ...of(many), deferred: of(many), peers: [], isFullNode: true }, 0, undefined],
   ];
   for (const [title, waiting, own, code] of cases) t.equal(codeWith(waiting, own), code, title);
 });

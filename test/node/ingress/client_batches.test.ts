@@ -4,6 +4,7 @@ import t from "tap";
 import { hashTransaction } from "../../../crypto/hashes.ts";
 import { POOL_REFUSALS } from "../../../engine/mempool/refusals.ts";
 import { createNullApplication } from "../../../ledger/null_application.ts";
+import { ClientAddresses } from "../../../node/ingress/client_addresses.ts";
 import { createClientBatches } from "../../../node/ingress/client_batches.ts";
 import { createClientQueue } from "../../../node/ingress/client_queue.ts";
 import { createClientRequests } from "../../../node/ingress/client_requests.ts";
@@ -19,7 +20,7 @@ const hashOf = (byte: number) => hashTransaction(Uint8Array.of(byte));
 /** Byte 7 is known. Admission control lets `enteredMax` batches in. */
 function bench({ enteredMax = 9, admissionsMax = 9_999, plain = createNullApplication({ chainId: ZERO_HASH }).plain } = {}) {
   const inputs = [];
-  const clients = createClientQueue(9_999);
+  const clients = createClientQueue(9_999, new ClientAddresses());
   const tracker = createTransactionTracker(TRACKER_LIMITS);
   const work = { entering: 0, entered: 0 };
   function enter(submission) {

@@ -68,7 +68,7 @@ t.test("W6: a full sealed lane refuses sealed transactions only, unless they pay
   t.equal(fill(), BURST);
   t.equal(enter("sealed"), "busy");
   t.equal(enter("open"), undefined);
-  t.equal(admissionControl.refusal, undefined);
+  t.equal(admissionControl.refusalFor(), undefined);
   drop(BURST - FULL / VALIDATORS);
   t.equal(enter("sealed"), "busy");
   t.equal(enter("sealed", 2), undefined);

@@ -51,7 +51,7 @@ const length = (body: Uint8Array): Record<string, string> => ({ "content-length"
 t.test("W2: large requests are refused by their headers, small ones are read, on one connection", async (t) => {
   const submitted: number[] = [];
   const { post } = await serve(t, {
-    closed: CLOSED,
+    closedTo: () => CLOSED,
     submit: async (transactions) => {
       submitted.push(transactions.length);
       return transactions.map((_, index) => ({ hash: HASH, refusal: index === 0 ? undefined : CLOSED })) as never;
@@ -74,7 +74,7 @@ t.test("W2: no backlog, and a request that does not say its length, which is rea
   const open = await serve(t, {});
   const large = batchOf(100, 5_000);
   t.match(await open.post("/v1/transactions/batch", large, length(large)), { status: 200 });
-  const closed = await serve(t, { closed: CLOSED });
+  const closed = await serve(t, { closedTo: () => CLOSED });
   t.match(await closed.post("/v1/transactions/batch", large, { "transfer-encoding": "chunked" }), { status: 200 });
 });
 

@@ -122,7 +122,7 @@ export function fakeCore(change: Partial<NodeCore> = {}): NodeCore {
       balances: [],
     },
     submit: async (transactions) => transactions.map(() => ({ hash: HASH, refusal: undefined })),
-    closed: undefined,
+    closedTo: () => undefined,
     beatenProof: () => undefined,
     urgentPastLimit: () => 0,
     transaction: () => ({ status: "unknown", refusal: undefined }),

@@ -1,0 +1,143 @@
+/** What each address of our clients has pending in one lane, and what its earlier work turned out to be. A forger can name any sender,
+ *  but not any address. It refuses nothing: admission_control.ts does. Time is an argument.
+ *
+ *  W12 invalid and unpaid work suspends the lane's trust in addresses that have not paid. W13 an address counts against another for no
+ *  more than that one has itself. */
+
+import { createBoundedMap } from "../../types/collections/bounded_map.ts";
+
+/** W12. Work in its checks is backlog only for addresses of the same rank or a later one. */
+export const RANKS = { trusted: 0, unknown: 1, suspect: 2 } as const;
+export type Rank = (typeof RANKS)[keyof typeof RANKS];
+
+/** The pending work of one address. `rank` is that of all its work that is `entering`, so its checks keep their order. */
+export interface AddressLoad {
+  entering: number;
+  pooled: number;
+  rank: Rank;
+}
+
+/** W12: trust is suspended for this multiple of the time that invalid work stood for, and for a minute at most. */
+const SUSPENSION = { factor: 10, msMax: 60_000 } as const;
+/** W12: an address is suspect from this much invalid work beyond its credit, until it has sent none for `SUSPENSION.msMax`. */
+const SUSPECT_WORK = 64;
+const CREDIT_MAX = 16_384;
+/** The size of each table of addresses. W13 is not applied to more than this many at once, which bounds its cost for a request. */
+export const ADDRESSES_MAX = 4_096;
+const IPV6_GROUPS = 8;
+const IPV6_NETWORK_GROUPS = 4;
+
+/** The address of a connection, which is given as "host port". An IPv6 host counts as its /64, since one client usually has all of it. */
+export function addressOf(connection: string): string {
+  const host = connection.slice(0, Math.max(0, connection.lastIndexOf(" ")));
+  if (host.includes(".")) return host.slice(host.lastIndexOf(":") + 1);
+  if (!host.includes(":")) return host;
+  const [head = [], tail = []] = host.split("::").map((part) => part.split(":").filter((group) => group !== ""));
+  const zeros = new Array<string>(Math.max(0, IPV6_GROUPS - head.length - tail.length)).fill("0");
+  return [...head, ...zeros, ...tail].slice(0, IPV6_NETWORK_GROUPS).join(":");
+}
+
+export class ClientAddresses {
+  readonly #loads = new Map<string, AddressLoad>();
+  readonly #entering: Record<Rank, number> = { 0: 0, 1: 0, 2: 0 };
+  /** Credits have a table of their own, so that only addresses that pay can evict one. */
+  readonly #credits = createBoundedMap<string, { work: number }>(ADDRESSES_MAX);
+  readonly #debts = createBoundedMap<string, { readonly work: number; readonly untilMs: number }>(ADDRESSES_MAX);
+  #suspendedUntilMs = Number.NEGATIVE_INFINITY;
+
+  isSuspended(nowMs: number): boolean {
+    return nowMs < this.#suspendedUntilMs;
+  }
+
+  /** Undefined if the address has nothing pending. */
+  loadOf(address: string): Readonly<AddressLoad> | undefined {
+    return this.#loads.get(address);
+  }
+
+  /** The work that is admitted and not in the pool yet, as an address of this rank sees it. */
+  enteringFor(rank: Rank): number {
+    const entering = this.#entering;
+    return entering[0] + (rank >= RANKS.unknown ? entering[1] : 0) + (rank >= RANKS.suspect ? entering[2] : 0);
+  }
+
+  /** W12: the rank that the address would have with so much more work. It never improves while any of its work is entering. */
+  rankOf(address: string, { work, nowMs }: { readonly work: number; readonly nowMs: number }): Rank {
+    const load = this.#loads.get(address);
+    const held = load?.rank ?? RANKS.trusted;
+    if (!this.isSuspended(nowMs) || (this.#credits.get(address)?.work ?? 0) >= (load?.entering ?? 0) + work) return held;
+    return held === RANKS.suspect || this.#debtOf(address, nowMs) >= SUSPECT_WORK ? RANKS.suspect : RANKS.unknown;
+  }
+
+  enter(address: string, work: number, rank: Rank): void {
+    const load = this.#open(address);
+    this.#entering[load.rank] -= load.entering;
+    load.entering += work;
+    load.rank = rank;
+    this.#entering[rank] += load.entering;
+  }
+
+  leave(address: string, work: number): void {
+    const load = this.#loads.get(address);
+    if (load === undefined) return;
+    const left = Math.min(work, load.entering);
+    this.#entering[load.rank] -= left;
+    load.entering -= left;
+    if (load.entering > 0) return;
+    load.rank = RANKS.trusted;
+    if (load.pooled <= 0) this.#loads.delete(address);
+  }
+
+  /** `work` is negative for what leaves the pool. */
+  notePooled(address: string, work: number): void {
+    const load = this.#open(address);
+    load.pooled += work;
+    if (load.pooled <= 0 && load.entering === 0) this.#loads.delete(address);
+  }
+
+  notePaid(address: string, work: number): void {
+    const credit = this.#credits.get(address);
+    if (credit === undefined) this.#credits.set(address, { work: Math.min(CREDIT_MAX, work) });
+    else credit.work = Math.min(CREDIT_MAX, credit.work + work);
+  }
+
+  /** W12: work was admitted and has paid nothing. `perMs` is the lane's throughput. */
+  noteInvalid(address: string, { work, perMs, nowMs }: { readonly work: number; readonly perMs: number; readonly nowMs: number }): void {
+    const untilMs = nowMs + SUSPENSION.msMax;
+    this.#suspendedUntilMs = Math.min(untilMs, Math.max(nowMs, this.#suspendedUntilMs) + (SUSPENSION.factor * work) / perMs);
+    const credit = this.#credits.get(address) ?? { work: 0 };
+    const covered = Math.min(work, credit.work);
+    credit.work -= covered;
+    if (covered < work) this.#debts.set(address, { work: this.#debtOf(address, nowMs) + work - covered, untilMs });
+  }
+
+  /** W13: the other addresses that have more than `work` pending. Their loads stay current until they have none. */
+  heavierThan(work: number, { except }: { readonly except: string }): readonly Readonly<AddressLoad>[] {
+    const heavier: AddressLoad[] = [];
+    if (this.#loads.size > ADDRESSES_MAX) return heavier;
+    for (const [address, load] of this.#loads) if (load.entering + load.pooled > work && address !== except) heavier.push(load);
+    return heavier;
+  }
+
+  #debtOf(address: string, nowMs: number): number {
+    const debt = this.#debts.get(address);
+    return debt !== undefined && nowMs < debt.untilMs ? debt.work : 0;
+  }
+
+  #open(address: string): AddressLoad {
+    const known = this.#loads.get(address);
+    if (known !== undefined) return known;
+    const load: AddressLoad = { entering: 0, pooled: 0, rank: RANKS.trusted };
+    this.#loads.set(address, load);
+    return load;
+  }
+}
+
+/** W13: how much of these loads lies above `workMax` each, as an address of this rank sees them. */
+export function excessOf(
+  loads: readonly Readonly<AddressLoad>[],
+  { workMax, rank }: { readonly workMax: number; readonly rank: Rank },
+): number {
+  let excess = 0;
+  for (const load of loads) excess += Math.max(0, load.pooled + (load.rank <= rank ? load.entering : 0) - workMax);
+  return excess;
+}

@@ -1,0 +1,39 @@
+/** W9: how much of what waits in the pools counts as backlog. Deferred transactions do not, and a peer only up to its share. */
+
+import type { OpenWaiting } from "../../engine/mempool/waiting.ts";
+
+const NOTHING = { count: 0, bytes: 0 };
+
+/** Work is counted in small transactions. Measurements show that a transaction costs far more than an extra operation in it. */
+export const workOf = (
+  { workUnitBytes }: { readonly workUnitBytes: number },
+  { count, bytes }: { readonly count: number; readonly bytes: number },
+): number => count + bytes / workUnitBytes;
+
+export interface BacklogShares {
+  readonly limits: { readonly workUnitBytes: number };
+  /** All that our own clients have waiting. */
+  readonly clientWork: number;
+  readonly peerWorkMax: number;
+  /** The work of the latest blocks. */
+  readonly finalWork: number;
+}
+
+/** The work that counts, and our own clients' part of it. */
+export function backlogOf(waiting: OpenWaiting, shares: BacklogShares): { readonly all: number; readonly own: number } {
+  const { limits, clientWork, peerWorkMax, finalWork } = shares;
+  const { deferred = NOTHING, ownDeferred = NOTHING, peers } = waiting;
+  const ready = Math.max(0, workOf(limits, waiting) - workOf(limits, deferred));
+  // Transactions that left the pool unreported must not keep admission closed.
+  const own = Math.min(ready, Math.max(0, clientWork - workOf(limits, ownDeferred)));
+  if (peers === undefined) return { all: ready, own };
+  let [all, relayed] = [own, ready - own];
+  for (const peer of peers) {
+    const work = workOf(limits, peer);
+    all += Math.min(work, peerWorkMax);
+    relayed -= work;
+  }
+  // A full node gets the whole chain's load by gossip. Real load shows in the blocks, and costs fees there.
+  const relayedMax = waiting.isFullNode === true ? Math.max(peerWorkMax, finalWork) : peerWorkMax;
+  return { all: Math.min(ready, all + Math.min(Math.max(0, relayed), relayedMax)), own };
+}
