@@ -30,6 +30,7 @@ export class FairBudget<Key> {
 
   /** What one peer does not need of its part goes to the others. What nobody needs is lost. */
   refill(amount: number): void {
+    if (this.#spent.size === 0) return;
     let left = amount;
     const ascending = [...this.#spent].sort(([, one], [, other]) => one - other);
     for (const [index, [key, spent]] of ascending.entries()) {

@@ -109,7 +109,11 @@ export function createPeerBudgets(busy: Pick<BusyShare, "at">, { nowMs, sleep }:
   };
 }
 
-const lengthOf = (transactions: readonly Uint8Array[]): number => transactions.reduce((sum, { length }) => sum + length, 0);
+function lengthOf(transactions: readonly Uint8Array[]): number {
+  let bytes = 0;
+  for (const transaction of transactions) bytes += transaction.length;
+  return bytes;
+}
 
 /** Transactions are quick to read, so the time of reading them says little about that of sending them. */
 function transactionBytesOf(response: SyncResponse): number {
