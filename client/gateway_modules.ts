@@ -9,7 +9,7 @@ import { verifyEntry } from "./modules/table_proof.ts";
 
 /** The last three are what a client needs to verify proofs itself. */
 const PASSED =
-  /^\/v1\/(modules(\/[A-Za-z0-9]{1,32}){0,4}|assets|fees|boundaries|(certificates|blocks)\/\d{1,15}|transactions\/[0-9a-f]{64}\/proof)$/;
+  /^\/v1\/(modules(\/[A-Za-z0-9]{1,32}){0,4}|assets|fees|deposits|boundaries|(certificates|blocks)\/\d{1,15}|transactions\/[0-9a-f]{64}\/proof)$/;
 
 /** True for a route under `/v1/modules`, and for the own path of a query of `modules`. */
 export function isModuleRead({ pathname }: URL, modules: readonly ModuleApi[]): boolean {

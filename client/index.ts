@@ -165,6 +165,7 @@ export type { NewAsset, NewMarket } from "./markets/venue.ts";
 export type { BookView, CandleView, FillView, HoldingView, MarketView, OpenOrderView, OrderView, TickerView } from "./markets/views.ts";
 export type { Asset } from "./modules/assets.ts";
 export { type Client, type ClientExtension, createClient } from "./modules/client.ts";
+export type { DepositsOptions, RowDeposit, RowDeposits } from "./modules/deposits.ts";
 export { ClientError } from "./modules/errors.ts";
 export type { Failure, FailureReason } from "./modules/failures.ts";
 export type {

@@ -22,6 +22,7 @@ import { metaFieldOf } from "./modules/module_root.ts";
 import { ModuleTree } from "./modules/module_tree.ts";
 import type { Partitions } from "./modules/partitions.ts";
 import type { ProofVerifiers } from "./modules/proofs.ts";
+import { declaredSizesOf } from "./modules/table_deposits.ts";
 import { type FieldRoots, type HashPair, recordRoot, rootOfFields, rootOfModuleField } from "./proofs/state_root.ts";
 import { HashBatch } from "./tables/hash_batch.ts";
 import { HistoryList } from "./tables/merkle_list.ts";
@@ -29,7 +30,7 @@ import { MetaRecord } from "./tables/meta_record.ts";
 import { type PairHasher, ZERO_ROOTS } from "./tables/pair_hasher.ts";
 import { ACCOUNT, ACCOUNT_FLAG_ISSUER, RECORD_WORDS } from "./tables/record_layout.ts";
 import { BEFORE_WORDS, RecordTable, recordOffset } from "./tables/record_table.ts";
-import type { TableSize } from "./tables/table_sizes.ts";
+import { type TableSize, withDeposit } from "./tables/table_sizes.ts";
 import { UndoLog } from "./tables/undo_log.ts";
 import { NonceStore } from "./transactions/nonce_store.ts";
 
@@ -197,13 +198,16 @@ export class LedgerState implements KernelState {
   }
 
   tableSizes(): readonly TableSize[] {
-    const { accounts, nonces, assets, limits } = this;
+    const { accounts, nonces, assets, pendings, deposits, limits } = this;
+    const { terms } = deposits;
     return [
       { table: "accounts", count: accounts.count, countMax: limits.accountsMax },
       { table: "senders", count: nonces.table.count - 1, countMax: limits.sendersMax },
       { table: "assets", count: assets.count, countMax: limits.assetsMax },
+      withDeposit({ table: "pendings", count: pendings.count, countMax: limits.pendingsMax }, this.pendingDeposit),
+      ...(terms === undefined ? [] : [{ table: "depositRecords", count: deposits.records, countMax: terms.recordsMax }]),
       ...[this.storeIn("builders"), this.storeIn("markets")].flatMap((store) => store?.tableSizes?.() ?? []),
-      ...this.tree.tableSizes(),
+      ...this.tree.modules.flatMap((module) => declaredSizesOf(deposits, module)),
     ];
   }
 

@@ -215,5 +215,5 @@ export const MODULES: readonly ModuleEntry[] = [
     sim: () => import("./hidden/sim/index.ts"),
   },
   { api: fastFinality, state: () => import("./fast_finality/state/index.ts") },
-  { api: revision, state: () => import("./revision/state/index.ts") },
+  { api: revision, state: () => import("./revision/state/index.ts"), sim: () => import("./revision/sim/index.ts") },
 ];

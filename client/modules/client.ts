@@ -1,6 +1,7 @@
 /** `createClient({ url, account })`: pays, reads balances, sends transactions and watches events through untrusted nodes. `use` adds a typed
  *  client for any declared module, derived at run time from its declaration. */
 
+import { type DepositsOptions, deposits, type RowDeposits } from "./deposits.ts";
 import "../codecs.ts";
 
 import type { AccountId } from "../../types/ids.ts";
@@ -36,6 +37,8 @@ export interface Client {
   pay(payment: Payment): Promise<Receipt>;
   /** A proven balance that includes this client's last transaction. */
   balance(options?: BalanceOptions): Promise<Balance>;
+  /** What a new row of each table locks beside the fee, and what an account has locked. It is one node's word. */
+  deposits(options?: DepositsOptions): Promise<RowDeposits>;
   /** On a chain with rent: an account's money in cold storage, with its proofs. */
   cold(options?: ColdOptions): Promise<ColdHoldings>;
   /** Brings that money back to its owner, and returns what it has revived. `pay` does so by itself. */
@@ -81,6 +84,7 @@ export function createClient(options: ClientOptions = {}): Client {
     account: session.signer?.id,
     pay: (payment) => pay(context, payment),
     balance: (query) => balance(context, query),
+    deposits: (query) => deposits(context, query),
     cold: (query) => cold(context, query),
     revive: (request) => revive(context, request),
     send: async (operations, how) => receiptOrThrow(await transactions.send(operations, how), explained),

@@ -93,6 +93,15 @@ groups:
         annotations:
           summary: "Executing blocks takes {{ $value | humanizePercentage }} of the time of {{ $labels.instance }}."
           action: Unless it is catching up, give it a faster core.
+      - alert: RowDepositsRise
+        expr: >-
+          max by (job, table) (sealstone_ledger_records / sealstone_ledger_records_max >= 0.5
+          and (sealstone_ledger_row_deposit or sealstone_ledger_records{table="depositRecords"}))
+        for: 5m
+        labels: { severity: ticket }
+        annotations:
+          summary: "The table of {{ $labels.table }} is {{ $value | humanizePercentage }} full. The deposit of a new row doubles with every further 32nd."
+          action: The table depositors of the module revision shows who has locked them. For depositRecords, add memory and raise recordsMax.
       - alert: LedgerTableFillsUp
         expr: max by (job, table) (sealstone_ledger_records / sealstone_ledger_records_max) > 0.9
         for: 5m

@@ -5,6 +5,7 @@ import type { Genesis } from "../../types/genesis.ts";
 import type { AccountId } from "../../types/ids.ts";
 import type { ShardThreads } from "../../types/shards/port.ts";
 import type { BlsSuite, VerifyEd25519 } from "../../types/suites.ts";
+import type { CostFigures, FixedTable } from "../tables/table_costs.ts";
 import type { ModuleStore } from "./hooks.ts";
 import type { KernelState } from "./kernel_state.ts";
 
@@ -60,6 +61,8 @@ export interface LegacyState<Parameters = unknown> {
   findGenesisError?(genesis: Genesis, findReservedError: (account: string) => string | undefined): string | undefined;
   /** By error, what the author of the genesis should change. */
   readonly genesisAdvice?: Readonly<Record<string, string>>;
+  /** RW1: who pays for the rows of its tables. */
+  tablesOf?(figures: CostFigures): readonly FixedTable[];
   /** Creates empty tables. It must not read the state, which may not be loaded yet. */
   open(context: LegacyContext<Parameters>): ModuleStore;
 }

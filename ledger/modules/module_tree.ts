@@ -11,7 +11,6 @@ import { type Changes, changesOf } from "../../types/revisions.ts";
 import { Archive, type ArchiveOptions } from "../tables/archive.ts";
 import { HistoryList } from "../tables/merkle_list.ts";
 import type { ListedTable } from "../tables/table_listing.ts";
-import type { TableSize } from "../tables/table_sizes.ts";
 import type { Undoable, UndoLog } from "../tables/undo_log.ts";
 import { NO_REVISION, type RevisionStep } from "../upgrades/revision_step.ts";
 import { NO_UPGRADES, type UpgradeRecord, upgradeRecordCodec } from "../upgrades/upgrade_record.ts";
@@ -139,12 +138,6 @@ export class ModuleTree implements Undoable {
     if (this.#hashed === undefined || !bytesEqual(this.#hashed.leaves, leaves))
       this.#hashed = { leaves, tree: modulesTreeOf(this.#recordHash, modules, this.#options.hashPair) };
     return this.#hashed.tree;
-  }
-
-  tableSizes(): readonly TableSize[] {
-    return this.modules.flatMap(({ api, stores }) =>
-      stores.map((store) => ({ table: `${api.name}.${store.api.name}`, count: store.count, countMax: store.layout.entriesMax })),
-    );
   }
 }
 

@@ -3,6 +3,7 @@
 import type { Command } from "commander";
 import type { AccountId, Balance, Client } from "../../client/index.ts";
 import { clientOf, orFail, type TrustChoice, withTrustOptions } from "../../node/cli/client.ts";
+import { tryDeposits } from "../../node/cli/deposits.ts";
 import { rpcOf } from "../../node/cli/node_option.ts";
 import { warn } from "../../node/cli/outcome.ts";
 import { fromOption, readSigner, resolveAccount, type SignerChoice } from "../../node/cli/testnet_account.ts";
@@ -46,8 +47,12 @@ export function addBalance(program: Command): void {
     });
     const table = formatTable(balances.map(rowOf), { right: [0] });
     const isTrader = (await rpcOf(options).subaccount({ owner: account, number: 0 })).ok;
-    const text = isTrader ? `${table}\nMoney that is deposited in the markets comes on top: see \`sealstone orders\`.` : table;
-    printResult({ account, balances: listed }, { json, pipe: "text", text });
+    const lines = isTrader ? [table, "Money that is deposited in the markets comes on top: see `sealstone orders`."] : [table];
+    const { locked } = (await tryDeposits(client, account)) ?? {};
+    const hasLocked = locked !== undefined && locked.rows > 0;
+    if (hasLocked) lines.push(`The node reports ${locked.text} locked in deposits, which come back when their rows are removed.`);
+    const deposits = hasLocked && { deposits: { units: locked.units, rows: locked.rows } };
+    printResult({ account, balances: listed, ...deposits }, { json, pipe: "text", text: lines.join("\n") });
   });
 }
 

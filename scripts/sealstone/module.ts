@@ -7,6 +7,7 @@ import { createRouteCaller } from "../../client/route_caller.ts";
 import { declarationHashOf } from "../../crypto/table_proof.ts";
 import { clientOf, executed, orFail, printable, succeeded, type TrustChoice, withTrustOptions } from "../../node/cli/client.ts";
 import type { Ending } from "../../node/cli/commands.ts";
+import { describePrices, tryDeposits } from "../../node/cli/deposits.ts";
 import { answered, baseUrlOf, describeFailure, type NodeChoice, nameOf, REQUEST_DEADLINE_MS } from "../../node/cli/node_option.ts";
 import { readSigner } from "../../node/cli/testnet_account.ts";
 import { CommandFailure, usageFailure } from "../../node/command/failure.ts";
@@ -44,6 +45,8 @@ export function addModule(program: Command, ending: Ending): void {
       const session = sessionOf(name, list, options);
       const parent = new Command(`sealstone module ${name}`).copyInheritedSettings(command).helpOption("-h, --help");
       addMembers(parent, session, ending);
+      const prices = words.length === 0 || asksForHelp(words) ? await session.describeDeposits() : undefined;
+      if (prices !== undefined) parent.addHelpText("afterAll", `\n${printable(prices)}`);
       await parent.parseAsync(words.length === 0 ? ["--help"] : words, { from: "user" });
     });
 }
@@ -113,6 +116,11 @@ function sessionOf(name: string, { modules, configured, plan }: ModulesResponse,
     api,
     json: options.json,
     reader,
+    describeDeposits: async () =>
+      describePrices(
+        await tryDeposits(client),
+        [api, ...api.needs].map((each) => each.name),
+      ),
     async send(operation, { sealed = false, ...signer }) {
       const account = await readSigner({ ...signer, node: options.node });
       if (options.chain !== undefined) await proveDeclaration({ api, reader, client, minHeight: active.fromHeight });

@@ -17,6 +17,8 @@ import { type Field, type Scalar, t } from "../../types/schema/index.ts";
 export interface ModuleSession extends JsonChoice {
   readonly api: ModuleApi;
   readonly reader: Named<unknown> & { readonly events: Named<EventMethod> };
+  /** RW2: what new rows of the module lock now, if anything. */
+  describeDeposits(): Promise<string | undefined>;
   send(operation: ModuleOperation, how: { readonly seedFile?: string; readonly from?: string; readonly sealed?: true }): Promise<Executed>;
 }
 
@@ -61,7 +63,8 @@ function addOperation(
     const { receipt, error } = await session.send({ api: session.api, name: operation.name, input: input() }, how);
     print(session, { hash: receipt.hash, height: receipt.height, result: error?.reason ?? "ok", advice: error?.advice });
     if (error === undefined) return;
-    warn(printable(`${error.reason}: ${error.advice}`));
+    const prices = error.reason === "insufficientFunds" ? await session.describeDeposits() : undefined;
+    warn(printable(`${error.reason}: ${error.advice}${prices === undefined ? "" : ` ${prices}`}`));
     ending.exitCode = EXIT_CODES.usage;
   });
 }

@@ -1,6 +1,7 @@
 /** Planted bugs in the kernel's runtime for declared modules and in upgrade plans (ledger/modules/SPEC.md). */
 
 import type { Mutant } from "../mutants/mutant.ts";
+import { DEPOSIT_BUGS } from "./deposit_mutants.ts";
 import { REVISION_BUGS } from "./revision_mutants.ts";
 
 const ENTRIES = "ledger/modules/entry_store.ts";
@@ -219,4 +220,4 @@ const BUGS: readonly Omit<Mutant, "class">[] = [
   },
 ];
 
-export const KERNEL_MUTANTS: readonly Mutant[] = [...BUGS, ...REVISION_BUGS].map((bug) => ({ ...bug, class: "kernel" }));
+export const KERNEL_MUTANTS: readonly Mutant[] = [...BUGS, ...REVISION_BUGS, ...DEPOSIT_BUGS].map((bug) => ({ ...bug, class: "kernel" }));

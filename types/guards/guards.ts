@@ -84,8 +84,8 @@ export const guards = defineModule({
     counters: { key: {}, value: totals, depth: 4 },
   },
   rows: {
-    tallies: { follows: "markets.subaccounts" },
-    trips: { follows: "tallies" },
+    tallies: { follows: "markets.subaccounts", max: 2 ** 25 },
+    trips: { follows: "tallies", max: 2 ** 25 },
     limits: { deposit: true, max: 2 ** 22 },
     monitors: { follows: "limits" },
     pauses: { follows: "markets.subaccounts" },

@@ -93,7 +93,7 @@ export const MARKET_CODE_DESCRIPTIONS: Readonly<Record<MarketCodeName, CodeDescr
     "Cancel, withdraw and end the rights first.",
   ),
   accountNotOpen: describe("The sender has no account in this asset.", "Open the account first."),
-  fundsTooLow: describe("The sender's account has less than this costs.", "Fund the account."),
+  fundsTooLow: describe("The sender's account has less than this costs, a subaccount's deposit included.", "Fund the account."),
   freeTooLow: describe("The subaccount has less free than this needs.", "Deposit, cancel orders, or trade less."),
   balanceOverflow: describe("A balance would reach 2^128.", "Use a smaller amount or another account."),
   marketsHoldTooMuch: describe("The markets would hold 2^52 grains of the asset.", "Deposit less."),

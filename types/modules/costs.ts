@@ -3,14 +3,14 @@
 
 import type { Named } from "./declaration.ts";
 
-/** Who pays for the rows of a table. */
+/** Who pays for the rows of a table. `max` is the module's own bound, if that is below the table's. */
 export type RowRule =
-  /** The sender locks a deposit that rises as the table fills. `max` is the module's own bound, if that is below the table's. */
+  /** The sender locks a deposit that rises as the table fills. */
   | { readonly deposit: true; readonly max?: number }
   /** A row of another table pays, which fills first. Another module's table is named as in "ledger.accounts". */
-  | { readonly follows: string }
+  | { readonly follows: string; readonly max?: number }
   /** The module holds so many dollars for each row. */
-  | { readonly stake: number }
+  | { readonly stake: number; readonly max?: number }
   /** No stranger adds rows. */
   | "operator";
 

@@ -98,11 +98,10 @@ function checkCosts(declaration: Unchecked, report: Report): void {
 
 function checkRowRule(rule: unknown, place: string, report: Report): void {
   if (rule === "operator") return;
-  if (isRecord(rule) && rule.deposit === true) {
-    checkKeys(rule, ["deposit", "max"], `${place}.`, report);
-    if (rule.max !== undefined) checkInteger(rule.max, 1, 2 ** limits.TABLE_DEPTH_MAX, `${place}.max`, report);
-  } else if (isRecord(rule) && typeof rule.follows === "string") checkKeys(rule, ["follows"], `${place}.`, report);
-  else if (isRecord(rule) && typeof rule.stake === "number" && rule.stake > 0) checkKeys(rule, ["stake"], `${place}.`, report);
+  if (isRecord(rule) && rule.max !== undefined) checkInteger(rule.max, 1, 2 ** limits.TABLE_DEPTH_MAX, `${place}.max`, report);
+  if (isRecord(rule) && rule.deposit === true) checkKeys(rule, ["deposit", "max"], `${place}.`, report);
+  else if (isRecord(rule) && typeof rule.follows === "string") checkKeys(rule, ["follows", "max"], `${place}.`, report);
+  else if (isRecord(rule) && typeof rule.stake === "number" && rule.stake > 0) checkKeys(rule, ["stake", "max"], `${place}.`, report);
   else report(place, 'expected { deposit: true }, { follows: "table" }, { stake: dollars } or "operator"');
 }
 

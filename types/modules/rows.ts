@@ -30,11 +30,17 @@ export function rowRuleOf({ costs }: Declared, { name, key }: TableApi): RowRule
   return key.words === 0 ? undefined : (costs?.rows[name] ?? { deposit: true });
 }
 
+/** The table's capacity, or the module's own limit. */
+export function rowsMaxOf(api: Declared, table: TableApi): number {
+  const rule = rowRuleOf(api, table);
+  const { entriesMax } = tableLayoutOf(table);
+  return rule === undefined ? 1 : Math.min(entriesMax, (typeof rule === "object" ? rule.max : undefined) ?? entriesMax);
+}
+
 /** The number of rows against which the table's price rises. Undefined: its rows take no deposit. */
 export function depositRowsMaxOf(api: Declared, table: TableApi): number | undefined {
   const rule = rowRuleOf(api, table);
-  if (typeof rule !== "object" || !("deposit" in rule)) return undefined;
-  return Math.min(rule.max ?? Number.POSITIVE_INFINITY, tableLayoutOf(table).entriesMax);
+  return typeof rule === "object" && "deposit" in rule ? rowsMaxOf(api, table) : undefined;
 }
 
 /** RW5: whether the module's operations can add a row with a deposit, to its own tables or through a service. */

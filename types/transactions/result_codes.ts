@@ -134,10 +134,13 @@ export const OPERATION_CODE_DESCRIPTIONS: Readonly<Record<OperationCodeName, Cod
   payerNotFound: describe("The sender has no account in this asset.", "Open the sender's account in this asset first."),
   payeeNotFound: describe("The payee has no account in this asset.", "Open the payee's account in this asset first."),
   accountExists: describe("The account is open already.", "Nothing to do."),
-  timeToLiveTooLong: describe("The time of expiry is beyond 2^53 ms.", "Use a shorter time to live, or 0 for none."),
+  timeToLiveTooLong: describe(
+    "The time of expiry is beyond 2^53 ms, or with rent more than 180 days ahead.",
+    "Use a shorter time to live, or 0 for the longest.",
+  ),
   insufficientFunds: describe(
-    "The payer's available balance is below the amount.",
-    "Fund the payer, or pay less. Pending transfers reserve money too.",
+    "The payer's available balance is below the amount, or below the deposit of a new row.",
+    "Fund the payer, or pay less. Pending transfers reserve money too, and GET /v1/deposits has the deposits.",
   ),
   debitsOverflow: describe("The payer's debits would reach 2^128.", "Use a smaller amount or another account."),
   creditsOverflow: describe("The payee's credits would reach 2^128.", "Use a smaller amount or another account."),

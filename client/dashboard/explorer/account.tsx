@@ -8,6 +8,7 @@ import { Seal } from "../proof/seal.tsx";
 import { type Units, unitsOf } from "../units.ts";
 import { amountText, clockText, countOf, numberText, shortHash } from "../words.ts";
 import { accountOf, blockRowsOf, type Details, historyOf, type ShownAccount } from "./answers.ts";
+import { Deposits } from "./deposits.tsx";
 import { Facts, Nothing } from "./facts.tsx";
 import { BlockTable } from "./latest_blocks.tsx";
 import { useAnswer } from "./use_answer.ts";
@@ -59,6 +60,7 @@ export function AccountPage({
         )}
       </section>
       {shown.builder !== undefined && <Builder node={node} account={account} shown={shown} units={units} />}
+      <Deposits node={node} account={account} units={units} />
       <History node={node} account={account} units={units} />
     </>
   );

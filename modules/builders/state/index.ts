@@ -5,6 +5,7 @@ import type { ModuleStore } from "../../../ledger/modules/hooks.ts";
 import type { ModuleState } from "../../../ledger/modules/interface.ts";
 import type { LegacyContext, LegacyState } from "../../../ledger/modules/legacy.ts";
 import { idWords } from "../../../ledger/tables/record_layout.ts";
+import { stakeOf } from "../../../ledger/tables/table_costs.ts";
 import { assert } from "../../../types/assert.ts";
 import type { Genesis } from "../../../types/genesis.ts";
 import { FIELD_DEPTHS } from "../../../types/modules/legacy.ts";
@@ -35,6 +36,10 @@ export function buildersWithLimit(buildersMax: number): ModuleState {
       if (bondMinIn(genesis) === undefined) return undefined;
       return genesis.validators.map(({ ed25519PublicKey }) => findReservedError(ed25519PublicKey)).find((error) => error !== undefined);
     },
+    // Without a least bond the chain takes no builders.
+    tablesOf: (figures) => [
+      { name: "builders", rowsMax: buildersMax, rule: figures.builderBondMin > 0n ? stakeOf(figures.builderBondMin, figures) : "operator" },
+    ],
     open: (context) => open(context, buildersMax),
   };
   return { api, legacy };

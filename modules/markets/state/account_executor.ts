@@ -3,7 +3,6 @@
  *  the order of the codes. */
 
 import { AMOUNT_WORDS, copyWords, readAmount, readInteger, writeAmount } from "../../../ledger/bank/amounts.ts";
-import type { DepositTable } from "../../../ledger/bank/row_deposits.ts";
 import { accountKey } from "../../../ledger/genesis_state.ts";
 import type { KernelState } from "../../../ledger/modules/kernel_state.ts";
 import { ACCOUNT, ID_WORDS } from "../../../ledger/tables/record_layout.ts";
@@ -13,7 +12,6 @@ import type { TransactionReader } from "../../../ledger/transactions/transaction
 import { assert } from "../../../types/assert.ts";
 import type { ChainParameters } from "../../../types/genesis.ts";
 import { MARKET_CODES as CODES } from "../../../types/markets/codes.ts";
-import { markets as declaration } from "../../../types/markets/declaration.ts";
 import { AGENT_RIGHTS, ORDER_LIMIT_OPTION } from "../../../types/markets/market_operation.ts";
 import { ALL_MARKETS, MARKETS_ACCOUNT } from "../../../types/markets/markets.ts";
 import { OPERATION_CODES } from "../../../types/transactions/result_codes.ts";
@@ -24,11 +22,11 @@ import type { MarketBlockContext } from "./market_block.ts";
 import { AGENT, FIELD, MARKET_ASSET, SUBACCOUNT } from "./market_layout.ts";
 import type { MarketsState } from "./markets_state.ts";
 import type { MarketParty } from "./party.ts";
+import { SUBACCOUNTS_TABLE, subaccountDepositOf } from "./rows.ts";
 import type { FillListener } from "./service.ts";
 
 const { ok } = OPERATION_CODES;
 
-const SUBACCOUNTS_TABLE: DepositTable = { module: declaration.id, number: 2, recordsPerRow: 1 };
 /** The markets' codes for a deposit that cannot be taken. All others are `noRoom`. */
 const DEPOSIT_CODES: ReadonlyMap<number, number> = new Map([
   [OPERATION_CODES.insufficientFunds, CODES.fundsTooLow],
@@ -77,13 +75,13 @@ export class AccountExecutor {
 
   /** RW5: the most that opening a subaccount takes. Its deposit may double before the operation runs. */
   get openingCostMax(): bigint {
-    const price = this.#rowDeposit;
+    const price = subaccountDepositOf(this.#ledger, this.#state);
     return 2n * price + (price > 0n && this.#isDeposit ? 0n : readAmount(this.#cost, 0));
   }
 
   open(at: number): number {
     if (this.#party.findOwn(this.#numberOf(at)) !== 0) return CODES.subaccountExists;
-    const price = this.#rowDeposit;
+    const price = subaccountDepositOf(this.#ledger, this.#state);
     if (price > 0n) return this.#openWithRowDeposit(price);
     const code = this.#payCost();
     if (code === ok) this.#add();
@@ -105,11 +103,6 @@ export class AccountExecutor {
       this.#party.forget();
     }
     return code;
-  }
-
-  get #rowDeposit(): bigint {
-    const { subaccounts, limits } = this.#state;
-    return this.#ledger.deposits.priceOf(SUBACCOUNTS_TABLE, { used: subaccounts.count, max: limits.subaccountsMax });
   }
 
   #validateRoom(): number {

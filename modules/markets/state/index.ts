@@ -7,6 +7,7 @@ import type { ModuleState } from "../../../ledger/modules/interface.ts";
 import type { KernelState } from "../../../ledger/modules/kernel_state.ts";
 import type { Activation, LegacyContext, LegacyState } from "../../../ledger/modules/legacy.ts";
 import type { FrozenAccounts } from "../../../ledger/proofs/frozen_accounts.ts";
+import { withDeposit } from "../../../ledger/tables/table_sizes.ts";
 import { OPERATION, PAYLOAD } from "../../../ledger/transactions/transaction_bytes.ts";
 import { TransactionReader } from "../../../ledger/transactions/transaction_reader.ts";
 import { assert } from "../../../types/assert.ts";
@@ -26,6 +27,7 @@ import { FIELD } from "./market_layout.ts";
 import { createMarketsReader } from "./market_reader.ts";
 import { MarketsState } from "./markets_state.ts";
 import { ModuleService } from "./module_service.ts";
+import { marketTablesOf, subaccountDepositOf } from "./rows.ts";
 import type { FillListener } from "./service.ts";
 import { Hub } from "./shards/hub.ts";
 import { createHubReader, createSharding, freezeWithShards } from "./shards/hub_reader.ts";
@@ -54,6 +56,7 @@ export function marketsWithLimits(limits: MarketLimits): ModuleState {
       const { markets } = genesis;
       return (markets && (findReservedError(markets.venue) ?? findMarketsError(markets))) ?? findListingsError(genesis);
     },
+    tablesOf: (figures) => marketTablesOf(limits, figures),
     genesisAdvice: MARKETS_GENESIS_ADVICE,
     open: (context) => open(context, limits),
   };
@@ -85,7 +88,8 @@ function open(context: LegacyContext<MarketParameters>, limits: MarketLimits): M
     tables: markets.tables,
     meta: markets.meta,
     partitions: set,
-    tableSizes: () => markets.tableSizes(),
+    tableSizes: () =>
+      markets.tableSizes().map((size) => withDeposit(size, size.table === "subaccounts" ? subaccountDepositOf(ledger, markets) : 0n)),
     activate() {
       markets.openVenue(activation.fromHeight);
       // X63

@@ -7,7 +7,7 @@ import type { LegacyContext, LegacyState } from "../../../ledger/modules/legacy.
 import { META } from "../../../ledger/tables/record_layout.ts";
 import { TRANSACTION_KINDS } from "../../../types/application.ts";
 import { assert } from "../../../types/assert.ts";
-import type { MembersParameters } from "../../../types/members/members.ts";
+import { MEMBERS_MAX, type MembersParameters } from "../../../types/members/members.ts";
 import { MEMBER_BOND_ACCOUNT } from "../../../types/transactions/transaction.ts";
 import { createSwitchMarks } from "../../compat/members_switch.ts";
 import { members as api } from "../api.ts";
@@ -26,6 +26,8 @@ const legacy: LegacyState<MembersParameters> = {
   withPlanned,
   // E13: the account of a genesis validator's Ed25519 key owns its member.
   accountsIn: (genesis) => ({ opensValidators: genesis.members !== undefined }),
+  // RW7: a candidate without a bond or a vote is displaced, so only the validators' choice fills the table.
+  tablesOf: () => [{ name: "members", rowsMax: MEMBERS_MAX, rule: "operator" }],
   open,
 };
 

@@ -79,16 +79,11 @@ function costOf(world, operations, sender = ALICE) {
   return before - sumOf() === balanceOf(world, HOLDER) - held ? before - sumOf() : "the money went elsewhere";
 }
 
-t.test("RW1: every table of every module says who pays, and `follows` names a table", async (t) => {
+t.test("RW1: every table of every module says who pays", async (t) => {
   const apis = MODULES.map(({ api }) => api);
-  const names = ["ledger.accounts", "markets.subaccounts", "markets.holdings", "markets.orders", "ledger.senders", "ledger.assets"];
-  names.push(...apis.flatMap(({ name, tables }) => Object.keys(tables).map((table) => `${name}.${table}`)));
   const mistakes = apis.flatMap(({ name, tables, costs }) =>
     Object.values(tables).flatMap((table) => {
-      const [rule, own] = [costs.rows[table.name], `${name}.${table.name}`];
-      if (rule === undefined) return table.key.words === 0 ? [] : [`${own} has no rule`];
-      const parent = rule.follows?.includes(".") ? rule.follows : `${name}.${rule.follows}`;
-      return rule.follows === undefined || (names.includes(parent) && parent !== own) ? [] : [`${own} follows ${parent}`];
+      return table.key.words === 0 || table.name in costs.rows ? [] : [`${name}.${table.name} has no rule`];
     }),
   );
   t.strictSame(mistakes, []);

@@ -31,4 +31,7 @@ export function addLedgerMetrics({ gauge, counter, histogram }: MetricKinds, cor
   const byTable = (field: "count" | "countMax") => () => tableSizes().map((size) => [{ table: size.table }, size[field]] as const);
   gauge("ledger_records", "Records in each table of the state.", byTable("count"), ["table"]);
   gauge("ledger_records_max", "Capacity of each table; operations that would exceed it fail.", byTable("countMax"), ["table"]);
+  const deposits = () =>
+    tableSizes().flatMap(({ table, deposit }) => (deposit === undefined ? [] : [[{ table }, Number(deposit)] as const]));
+  gauge("ledger_row_deposit", "What the next row of a table locks, in smallest units of the fee asset.", deposits, ["table"]);
 }

@@ -8,6 +8,7 @@ import { messageOf } from "../../command/failure.ts";
 import { badRequest, busy, failureResponse, notFound, type RpcFailure } from "../http/errors.ts";
 import { type ServedRoute, serve } from "../http/serve.ts";
 import type { ModulesCore } from "./core.ts";
+import { serveDeposits } from "./deposits.ts";
 import { upgradeRoutes } from "./upgrades.ts";
 
 /** One version of a module. Its handlers run only while it is the active one. */
@@ -23,7 +24,8 @@ export function moduleRoutes(core: ModulesCore): ServedRoute[] {
   const ownPaths = new Set(declared.flatMap(({ queries }) => Object.values(queries).map(({ path }) => path)));
   const routes = declared.flatMap((api) => routesOfVersion(api, core));
   const isOwn = ({ route }: ServedRoute): boolean => ownPaths.has(route.path);
-  return [...upgradeRoutes(core), ...routes.filter((each) => !isOwn(each)), ...routes.filter(isOwn)];
+  // An application may have had the path of the deposits before the node did.
+  return [...upgradeRoutes(core), ...routes.filter((each) => !isOwn(each)), ...routes.filter(isOwn), serveDeposits(core)];
 }
 
 function routesOfVersion(api: ModuleApi, core: ModulesCore): ServedRoute[] {

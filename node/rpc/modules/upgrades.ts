@@ -8,13 +8,14 @@ import { declarationToJson } from "../../../types/modules/declaration_json.ts";
 import { PLAN_ADVICE } from "../../../types/modules/result_codes.ts";
 import { revision } from "../../../types/modules/revision.ts";
 import { type PlannedModule, signedPlanCodec, type UpgradePlan } from "../../../types/modules/upgrade_plan.ts";
+import { depositsRoute } from "../../../types/rpc/deposits.ts";
 import { modulesRoute, planCheckRoute } from "../../../types/rpc/module_routes.ts";
 import { bodyOf } from "../http/body.ts";
 import { badRequest, failureResponse, notFound } from "../http/errors.ts";
 import { type ServedRoute, serve } from "../http/serve.ts";
 import type { ModulesCore } from "./core.ts";
 
-export const ROUTES_WITHOUT_LEDGER: readonly ServedRoute[] = [modulesRoute, planCheckRoute].map((route) =>
+export const ROUTES_WITHOUT_LEDGER: readonly ServedRoute[] = [modulesRoute, planCheckRoute, depositsRoute].map((route) =>
   serve(route, () => failureResponse(notFound("this chain has no modules", 'only the application "ledger" runs them'))),
 );
 

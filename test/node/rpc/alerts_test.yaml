@@ -170,6 +170,9 @@ tests:
       - { series: 'sealstone_ledger_records{instance="well",table="orders"}', values: 95x30 }
       - { series: 'sealstone_ledger_records_max{instance="well",table="assets"}', values: 100x30 }
       - { series: 'sealstone_ledger_records_max{instance="well",table="orders"}', values: 100x30 }
+      - { series: 'sealstone_ledger_records{instance="well",table="pendings"}', values: 50x30 }
+      - { series: 'sealstone_ledger_records_max{instance="well",table="pendings"}', values: 100x30 }
+      - { series: 'sealstone_ledger_row_deposit{instance="well",table="pendings"}', values: 2000x30 }
       - { series: 'sealstone_markets_halted{instance="well"}', values: 0x20 1x10 }
     promql_expr_test:
       - expr: count by (alertname, instance, table) (ALERTS{alertstate="firing"})
@@ -180,6 +183,7 @@ tests:
           - { labels: '{alertname="SlowDisk",instance="ill"}', value: 1 }
           - { labels: '{alertname="SnapshotOverdue",instance="ill"}', value: 1 }
           - { labels: '{alertname="ExecutionAtItsLimit",instance="ill"}', value: 1 }
+          - { labels: '{alertname="RowDepositsRise",table="pendings"}', value: 1 }
           - { labels: '{alertname="LedgerTableFillsUp",table="orders"}', value: 1 }
           - { labels: '{alertname="MarketHalted"}', value: 1 }
   - name: of two perpetuals, only the troubled one has alerts

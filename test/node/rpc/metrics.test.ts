@@ -18,7 +18,10 @@ const USAGE: UsageCore = {
   ...fakeCore().usage,
   disk: async () => ({ bytes: new Map([["blocks", 70]]), freeBytes: 20, sizeBytes: 100 }),
   snapshotHeights: () => [Height.of(4), Height.of(8)],
-  tableSizes: () => [{ table: "accounts", count: 3, countMax: 9 }],
+  tableSizes: () => [
+    { table: "accounts", count: 3, countMax: 9 },
+    { table: "pendings", count: 0, countMax: 9, deposit: 1_000n },
+  ],
 };
 
 async function scrape(change: Parameters<typeof appOf>[0] = {}): Promise<string> {
@@ -111,7 +114,7 @@ t.test("alerts and board: each rule is tested, cited headings exist, and rates f
 t.test("promtool: finds nothing wrong", { skip: hasPromtool ? false : "promtool is not installed" }, async (t) => {
   const text = (await scrape({ usage: USAGE })).replace(/^(# (HELP|TYPE) )?(nodejs|process)_.*\n/gm, "");
   t.equal(execFileSync("promtool", ["check", "metrics"], { input: text, encoding: "utf8" }), "");
-  t.match(execFileSync("promtool", ["check", "rules", join(OPERATE, "alerts.yaml")], { encoding: "utf8" }), /SUCCESS: 19 rules found/);
+  t.match(execFileSync("promtool", ["check", "rules", join(OPERATE, "alerts.yaml")], { encoding: "utf8" }), /SUCCESS: 20 rules found/);
   const tested = spawnSync("promtool", ["test", "rules", join(import.meta.dirname, "alerts_test.yaml")], { encoding: "utf8" });
   t.equal(tested.status, 0, `the alerts fire when they should ${tested.stderr}`);
 });

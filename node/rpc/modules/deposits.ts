@@ -1,0 +1,20 @@
+/** `GET /v1/deposits`: the present price of a row in each table, and what an account has locked (RW2, RW4). */
+
+import { REVISION_MODULES, revision } from "../../../types/modules/revision.ts";
+import { type DepositsResponse, depositsRoute } from "../../../types/rpc/deposits.ts";
+import { type ServedRoute, serve } from "../http/serve.ts";
+import type { ModulesCore } from "./core.ts";
+
+export function serveDeposits({ ledger }: Pick<ModulesCore, "ledger">): ServedRoute {
+  return serve(depositsRoute, ({ account }) => {
+    const tables = ledger
+      .query("tableSizes")
+      .flatMap(({ table, count, countMax, deposit }) =>
+        deposit === undefined ? [] : [{ table, deposit, rows: count, rowsMax: countMax }],
+      );
+    if (account === undefined) return { height: ledger.height, tables };
+    const depositors = ledger.modules.active.find(({ api }) => REVISION_MODULES.includes(api))?.tables[revision.tables.depositors.name];
+    const locked = depositors?.get({ account }) as DepositsResponse["locked"];
+    return { height: ledger.height, tables, locked: locked ?? { amount: 0n, rows: 0 } };
+  });
+}
