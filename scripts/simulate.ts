@@ -6,6 +6,8 @@ import process from "node:process";
 import { MODULES } from "../modules/index.ts";
 import { CommandFailure, EXIT_CODES, messageOf } from "../node/command/failure.ts";
 import { runCommand } from "../node/command/run.ts";
+import { operationNamesOf } from "../simulator/combined/operations.ts";
+import { combinedModulesOf, expandCombinedSeed } from "../simulator/combined/seeds.ts";
 import { EPOCH_CATALOG } from "../simulator/epochs/catalog.ts";
 import { FAST_CATALOG } from "../simulator/fast_finality/catalog.ts";
 import type { SimulatedModule } from "../simulator/module_sim.ts";
@@ -53,6 +55,8 @@ async function main(args: readonly string[]): Promise<number> {
     return runSearch({ ...options, speed }, file === undefined ? file : readScenarioOrFail(file, options.modules));
   const startedMs = performance.now();
   const tally = createTally();
+  const required = options.everyOperation ? operationNamesOf(combinedModulesOf(options.modules)) : [];
+  for (const name of required) tally.expectOperation(name);
   const sweep = createSweep({ ...options, tally });
   let last: SweepCase | undefined;
   let saidMs = startedMs;
@@ -76,7 +80,9 @@ async function main(args: readonly string[]): Promise<number> {
     }
   }
   finish({ options, sweep, tally, last, say, wallMs: runningMs });
-  return sweep.exitCode;
+  const missed = required.filter((name) => tally.summary().results[name]?.ok === undefined);
+  if (missed.length > 0) say(`${missed.length} of ${required.length} operations never succeeded: ${missed.join(", ")}`);
+  return missed.length > 0 && sweep.failures.length === 0 ? EXIT_CODES.liveness : sweep.exitCode;
 }
 
 type Say = (text: string) => boolean;
@@ -107,6 +113,11 @@ function* casesOf(options: SimulateOptions, startedMs: number): Generator<SweepC
     if (options.attacks) {
       const scenario = withChosen(expandAttackSeed(seed, options.finality), options);
       yield { name: scenario.name, seed, scenario };
+      continue;
+    }
+    if (options.combined) {
+      const scenario = withChosen(expandCombinedSeed(seed, options), options);
+      yield { name: scenario.name, seed, scenario: isFast ? withFastFinality(scenario) : scenario };
       continue;
     }
     const scenario = seedWithChosen(options.epochs ? expandEpochSeed(seed) : expandSeed(seed), options);
@@ -149,7 +160,8 @@ function reportFailure(options: SimulateOptions, failure: SweepFailure, say: Say
 }
 
 function replayCommand(options: SimulateOptions, { seed }: SweepCase): string {
-  const family = options.epochs ? "--epochs " : options.attacks ? "--attacks " : "";
+  const combined = options.hasConsensus ? "--combined " : "--combined --no-consensus ";
+  const family = options.epochs ? "--epochs " : options.attacks ? "--attacks " : options.combined ? combined : "";
   const what = options.scenario === undefined ? `${family}--seed ${seed}` : `--scenario ${quoted(options.scenario)}`;
   const finality = options.finality === "fast" ? ["--finality fast"] : [];
   const commit = commitOf();
@@ -180,7 +192,8 @@ function finish(end: {
   const { passed, failed, simulatedSeconds, wallSeconds, eventsPerSecond, traceHash } = summary;
   const pace = `${simulatedSeconds} s simulated in ${wallSeconds} s, ${eventsPerSecond} events/s`;
   // The consensus cases that were not reached do not help the author of an application or a module.
-  const unreached = summary.seeds > 1 && moduleArguments(options).length === 0 ? describeUnreached(sweep.coverage).trimEnd() : "";
+  const unreached =
+    summary.seeds > 1 && !options.combined && moduleArguments(options).length === 0 ? describeUnreached(sweep.coverage).trimEnd() : "";
   if (unreached !== "") say(unreached);
   say(`${passed} passed, ${failed.length} failed; ${pace}, trace ${traceHash}`);
   for (const line of results) say(line);

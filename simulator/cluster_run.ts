@@ -103,7 +103,7 @@ export class ClusterRun {
       modules,
       sealing,
       keyChangeOf,
-      nodes: simulatedNodesOf(world, () => this.#cluster),
+      nodes: simulatedNodesOf(world, (node) => this.#cluster.nodes[node]?.application),
     });
     this.#searchers = createSearchers({ scenario, chainId, ed25519, modules });
     const keygen = followsKeygen(scenario, modules) ? world.createKeygen(undefined) : undefined;

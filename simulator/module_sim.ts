@@ -4,6 +4,7 @@
 import type { ModuleState } from "../ledger/modules/interface.ts";
 import type { Scheduler } from "./cluster/scheduler.ts";
 import type { World } from "./cluster/world.ts";
+import type { ScriptHooks } from "./combined/script.ts";
 import { kernelSimsOf } from "./modules/kernel_sim.ts";
 import type { MutationHooks } from "./mutants/protocol.ts";
 import type { ScenarioHooks } from "./scenario/corpus.ts";
@@ -13,7 +14,7 @@ import type { ModelHooks } from "./workload/module_model.ts";
 import type { TrafficHooks } from "./workload/module_traffic.ts";
 
 /** Every hook is optional. In a scenario that does not use the module, its hooks must add nothing, so that the trace stays the same. */
-export interface ModuleSim extends GenesisHooks, ModelHooks, TrafficHooks, ScenarioHooks, MutationHooks<SimulatedModule> {
+export interface ModuleSim extends GenesisHooks, ModelHooks, TrafficHooks, ScriptHooks, ScenarioHooks, MutationHooks<SimulatedModule> {
   /** MK44: replaces the module's verifier in simulated runs, so that its traffic can send tokens in place of proofs. */
   readonly verifyProof?: ModuleState["verifyProof"];
   /** SIM9: called once before a simulated run, for clients and invariants that span clusters. Returns, by cluster, hooks that replace the

@@ -18,6 +18,11 @@ export interface SimulateOptions extends ModuleOptions {
   readonly epochs: boolean;
   /** Seeds of the family that checks speed under attack. */
   readonly attacks: boolean;
+  /** Seeds of the family that combines modules. */
+  readonly combined: boolean;
+  readonly hasConsensus: boolean;
+  /** The runs fail unless every operation succeeds in one of them. */
+  readonly everyOperation: boolean;
   /** Set for `--search` and `--strategies`. */
   readonly speed: SpeedOptions | undefined;
   /** With "standard", a scenario keeps what it says itself. */
@@ -48,6 +53,9 @@ export const SIMULATE_OPTIONS = {
   },
   epochs: { type: "boolean", about: "use seeds in which validators join, leave and rotate keys during the faults" },
   attacks: { type: "boolean", about: "use seeds in which a random attack on a healthy chain must leave half of its speed" },
+  combined: { type: "boolean", about: "use seeds with random sets of modules, often all, beside ledgers that are restored from snapshots" },
+  "no-consensus": { type: "boolean", about: "with --combined: run each chain on one ledger, without validators and faults" },
+  "every-operation": { type: "boolean", about: "with --combined: fail unless every operation of every module succeeds once" },
   finality: { type: "string", value: "standard|fast", about: "fast switches fast finality on in every seed or scenario (standard)" },
   ...MODULE_OPTIONS,
   ...SPEED_OPTIONS,
@@ -93,6 +101,7 @@ export function parseSimulateOptions(args: readonly string[]): ParsedSimulateOpt
     throw usage("--attacks chooses a family of seeds, so it does not go with --scenario, --story or --epochs");
   if (values.story !== undefined && (values.application ?? values.module) !== undefined)
     throw usage("--application and --module go with seeds or --scenario, not with --story");
+  checkCombined(values);
   const { finality = "standard" } = values;
   if (finality !== "standard" && finality !== "fast") throw usage(`--finality takes standard or fast, not "${finality}"`);
   if (values.story !== undefined && finality === "fast") throw usage("--finality goes with seeds or --scenario, not with --story");
@@ -107,6 +116,9 @@ export function parseSimulateOptions(args: readonly string[]): ParsedSimulateOpt
       story: values.story,
       epochs: values.epochs === true,
       attacks: values.attacks === true,
+      combined: values.combined === true,
+      hasConsensus: values["no-consensus"] !== true,
+      everyOperation: values["every-operation"] === true,
       speed,
       finality,
       signatures: values.bls === true ? "bls" : "fast",
@@ -118,6 +130,20 @@ export function parseSimulateOptions(args: readonly string[]): ParsedSimulateOpt
       keepGoing: values["keep-going"] === true,
     },
   };
+}
+
+function checkCombined(values: Readonly<Record<string, unknown>>): void {
+  const firstOf = (...names: readonly string[]): string | undefined => names.find((name) => values[name] !== undefined);
+  const [family, detail] = [
+    firstOf("scenario", "story", "epochs", "attacks", "search", "strategies"),
+    firstOf("no-consensus", "every-operation"),
+  ];
+  if (values.combined === true && family !== undefined)
+    throw usage(`--combined chooses a family of seeds, so it does not go with --${family}`);
+  if (values.combined !== true && detail !== undefined) throw usage(`--${detail} goes only with --combined`);
+  const ofCluster = firstOf("report", "shrink", "finality");
+  if (values["no-consensus"] === true && ofCluster !== undefined)
+    throw usage(`--${ofCluster} needs validators, so it does not go with --no-consensus`);
 }
 
 function seedsOf(seed: string | undefined, seeds: string | undefined): readonly [number, number] {

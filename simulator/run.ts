@@ -10,6 +10,7 @@ import type { ByzantineAct } from "./cluster/byzantine_nodes.ts";
 import { createScheduler, Livelock, type Scheduler } from "./cluster/scheduler.ts";
 import { createWorld, type SignatureTier, type World } from "./cluster/world.ts";
 import { type ClusterResult, ClusterRun, type ClusterRunOptions, type Goal, POLL_US, ScenarioError } from "./cluster_run.ts";
+import { DirectRun } from "./combined/direct_run.ts";
 import type { SimulatedModule } from "./module_sim.ts";
 import { findChoiceError } from "./modules/declared.ts";
 import { probeApplications } from "./modules/probe.ts";
@@ -27,6 +28,8 @@ export { ScenarioError };
 export interface RunOptions {
   readonly modules: readonly SimulatedModule[];
   readonly signatures?: SignatureTier;
+  /** CM2: if false, each chain runs on one ledger, and observers get no fact. */
+  readonly hasConsensus?: boolean;
   /** Counts the results of declared modules' operations. */
   readonly tally?: Tally | undefined;
   /** Observers that receive every fact of cluster 0 before the checkers do. */
@@ -107,12 +110,13 @@ export function failureWithoutRun(violation: Violation): RunResult {
 class Run {
   readonly #scenario: Scenario;
   readonly #scheduler: Scheduler;
-  readonly #clusters: readonly ClusterRun[];
+  readonly #clusters: readonly (ClusterRun | DirectRun)[];
   readonly #violations: Violation[] = [];
   #violatingFact: Fact | undefined;
   #isOver = false;
 
-  constructor(scenario: Scenario, { modules, signatures: tier = "fast", tally, observers = [], observersOf, onActs, script }: RunOptions) {
+  constructor(scenario: Scenario, options: RunOptions) {
+    const { modules, signatures: tier = "fast", hasConsensus = true, tally, observers = [], observersOf, onActs, script } = options;
     const scheduler = createScheduler(scenario.ties === "shuffle" ? createStream(scenario.seed, "ties") : undefined);
     this.#scenario = scenario;
     this.#scheduler = scheduler;
@@ -121,7 +125,7 @@ class Run {
     const connected = modules.map((module) => module.connectClusters?.({ worlds, scheduler }));
     this.#clusters = worlds.map(
       (world, cluster) =>
-        new ClusterRun(world, {
+        new (hasConsensus ? ClusterRun : DirectRun)(world, {
           modules: modules.map((module, at) => ({ ...module, ...connected[at]?.[cluster] })),
           scheduler,
           tally,

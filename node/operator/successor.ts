@@ -5,12 +5,13 @@
 import { verifyEd25519 } from "../../crypto/ed25519_sodium.ts";
 import { chainIdOf, validatorSetContext } from "../../crypto/hashes.ts";
 import type { Inheritance } from "../../ledger/modules/hooks.ts";
+import { successorOfLedger } from "../../ledger/successor.ts";
 import { openFileStore } from "../../storage/file_store.ts";
 import { readIdentity } from "../../storage/files/identity_file.ts";
 import { createRealFiles } from "../../storage/files/real_files.ts";
 import type { Store } from "../../storage/interface.ts";
 import type { Genesis } from "../../types/genesis.ts";
-import { type ChainId, Epoch } from "../../types/ids.ts";
+import type { ChainId } from "../../types/ids.ts";
 import { COMMON_HEIGHTS_APART } from "../../types/limits.ts";
 import { domainOf } from "../../types/votes/signing.ts";
 import { CommandFailure } from "../command/failure.ts";
@@ -45,25 +46,9 @@ export async function successorOf(config: NodeConfig, modules: readonly NodeModu
     const last = store.blockAt(store.finalHeight)?.header;
     if (last === undefined) throw new CommandFailure("usage", `nothing is final in ${config.dataDirectory}; name another node`);
     const { application, revision } = await execute(store, config, { ...chainOf(old, config, modules), proofVerifiers });
-    const candidates = application.query("candidates");
-    const members = candidates.activation?.parameters;
-    const state = { ...application.snapshot(), candidates: members === undefined ? undefined : candidates.encode() };
-    const { height, root: stateRoot } = state;
-    const switched = config.markets !== undefined && config.markets.fromHeight <= height ? config.markets.parameters : undefined;
-    const genesis = {
-      ...old,
-      // E41: a new chain begins with epoch rules 2.
-      ...(members === undefined ? {} : { members: { ...members, epochRules2FromHeight: 1 } }),
-      timeMs: last.timeMs,
-      epoch: Epoch.ZERO,
-      balances: [],
-      origin: { chainId, height, stateRoot },
-      parameters: { ...old.parameters, rules: last.rules, builderBondMin: application.query("bidderBondMin") },
-      markets: old.markets ?? switched,
-      listings: undefined,
-      // UP8: the state carries its modules, which may be later versions than the old genesis names.
-      plan: undefined,
-    };
+    const { markets } = config;
+    const switched = markets !== undefined && markets.fromHeight <= application.height ? markets.parameters : undefined;
+    const { genesis, state } = successorOfLedger(application, { genesis: { ...old, markets: old.markets ?? switched }, last });
     return { genesis, state, hasFastFinality: application.query("fastFromHeight") !== undefined, revision: revision() };
   } finally {
     await proofVerifiers.stop();

@@ -7,6 +7,7 @@ import type { ModuleApi, Values } from "../../types/modules/declaration.ts";
 import { fastFinality } from "../../types/modules/fast_finality.ts";
 import { REVISION_MODULES } from "../../types/modules/revision.ts";
 import type { PlannedModule } from "../../types/modules/upgrade_plan.ts";
+import type { Operation } from "../../types/transactions/transaction.ts";
 import type { ModuleChoice, ModulesPlan, Scenario, UpgradeStep } from "../scenario/manifest.ts";
 import { createStream } from "../trace/streams.ts";
 import type { Ed25519Keys } from "../workload/genesis.ts";
@@ -24,13 +25,22 @@ export interface DeclaredHooks {
   /** DM8: its handlers read the validator set, which the kernel's model does not offer. */
   readonly readsValidators?: boolean | undefined;
   /** In place of `parameters`, where they name accounts of the workload. */
-  parametersOf?(keys: WorkloadKeys): Values;
+  parametersOf?(keys: WorkloadKeys): Values | undefined;
   /** UP11, of a legacy module: the entry of its newest version, if the scenario begins with an older one. */
   upgradeOf?(keys: WorkloadKeys): PlannedModule | undefined;
+  readonly legacyOperations?: LegacyOperations | undefined;
   /** Of an application: its handlers, and the same from a second evaluation of its file. */
   readonly handlers?: { readonly original: ApplicationHandlers; readonly copy: ApplicationHandlers } | undefined;
   /** Of a module outside the list: the file from which real validators load it. */
   readonly file?: string | undefined;
+}
+
+/** The operations of a module with a legacy placement, whose declaration lists none. */
+export interface LegacyOperations {
+  readonly names: readonly string[];
+  nameOfSlot?(slot: Operation): string | undefined;
+  /** For a transaction in the module's own encoding, which is one operation. */
+  nameOfTransaction?(bytes: Uint8Array): string | undefined;
 }
 
 export interface WorkloadKeys {
@@ -48,6 +58,8 @@ export function declaredOf(modules: readonly DeclaredHooks[]): readonly Declared
 /** Every module that the scenario names, in genesis or in a plan. */
 export const choicesOf = (plan: ModulesPlan | undefined): readonly ModuleChoice[] =>
   plan === undefined ? [] : [...plan.genesis, ...plan.upgrades.flatMap(({ modules }) => modules)];
+
+export const isCombined = ({ modules }: Scenario): boolean => modules?.isCombined === true;
 
 /** Without a version, a choice means the newest one. */
 export function findChosen(modules: readonly DeclaredHooks[], { name, version }: ModuleChoice): DeclaredModule | undefined {

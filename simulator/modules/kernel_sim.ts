@@ -2,20 +2,24 @@
  *  planted bugs. It adds nothing to a scenario without the key `modules`. */
 
 import { fileURLToPath } from "node:url";
+import { kernelScript } from "../combined/kernel_script.ts";
+import { allScriptActorsOf, type ScriptHooks, startScripts } from "../combined/script.ts";
+import { createTwins } from "../combined/twins.ts";
 import type { Mutant } from "../mutants/mutant.ts";
 import type { GenesisHooks } from "../workload/genesis.ts";
+import type { ModelHooks } from "../workload/module_model.ts";
 import type { TrafficHooks } from "../workload/module_traffic.ts";
-import type { DeclaredHooks } from "./declared.ts";
+import { type DeclaredHooks, isCombined } from "./declared.ts";
 import { lockers1 } from "./lockers/api.ts";
 import { models } from "./lockers/model.ts";
 import { states } from "./lockers/state.ts";
 import { KERNEL_MUTANTS } from "./mutants.ts";
 import { createBundleDrawer, declaredGenesis, startDeclaredTraffic } from "./traffic.ts";
 
-type Named = DeclaredHooks & { readonly name: string };
+type Named = DeclaredHooks & ScriptHooks & { readonly name: string };
 type Files = { readonly directory?: string; readonly mutants?: readonly Mutant[] };
 
-export function kernelSimsOf(listed: readonly Named[]): readonly (Named & GenesisHooks & TrafficHooks & Files)[] {
+export function kernelSimsOf(listed: readonly Named[]): readonly (Named & GenesisHooks & ModelHooks & TrafficHooks & Files)[] {
   const { name } = lockers1;
   const file = fileURLToPath(new URL("./lockers/state.ts", import.meta.url));
   const lockers = listed.some((each) => each.name === name) ? [] : states.map((state, at) => ({ name, state, model: models[at], file }));
@@ -25,5 +29,15 @@ export function kernelSimsOf(listed: readonly Named[]): readonly (Named & Genesi
     startTraffic: (context) => startDeclaredTraffic(context, modules),
     createBundleDrawer: (keys) => createBundleDrawer(keys, modules),
   };
-  return [...lockers, { name: "kernel", ...kernel, directory: import.meta.dirname, mutants: KERNEL_MUTANTS }];
+  const scripted = [...listed, { name: "kernel", scripts: (context) => [kernelScript(context)] } satisfies Named];
+  const combined: GenesisHooks & ModelHooks & TrafficHooks = {
+    genesis: (keys) => ({ spenders: allScriptActorsOf(keys, scripted) }),
+    startTraffic: (context) => void startScripts(context, scripted),
+    createFollower: (context) => (isCombined(context.scenario) ? createTwins(context) : undefined),
+  };
+  return [
+    ...lockers,
+    { name: "kernel", ...kernel, directory: import.meta.dirname, mutants: KERNEL_MUTANTS },
+    { name: "combined", ...combined },
+  ];
 }

@@ -48,4 +48,7 @@ export const modulesSchema: z.ZodType<ModulesPlan> = strict({
     })
     .exactOptional()
     .describe("With the module margin: the price in each second of trading. Only the ratios matter, and the last price stays."),
+  isCombined: flag
+    .exactOptional()
+    .describe("For many modules at once: their clients share the chain and send rare operations too, and restored ledgers follow it."),
 });

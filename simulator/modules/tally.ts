@@ -15,6 +15,9 @@ export interface TallySummary {
 export interface Tally {
   /** Lists the module's operations even if none of them runs. */
   expect(api: ModuleApi): void;
+  /** Lists the operation even if it does not run. */
+  expectOperation(operation: string): void;
+  isExpected(operation: string): boolean;
   addResult(operation: string, result: string): void;
   addThrow(handler: string, error: unknown): void;
   summary(): TallySummary;
@@ -34,6 +37,8 @@ export function createTally(): Tally {
     expect({ name, operations }) {
       for (const operation of Object.keys(operations)) countsOf(`${name}.${operation}`);
     },
+    expectOperation: (operation) => void countsOf(operation),
+    isExpected: (operation) => results.has(operation),
     addResult(operation, result) {
       const counts = countsOf(operation);
       counts.set(result, (counts.get(result) ?? 0) + 1);

@@ -96,12 +96,12 @@ function membersText({ seats, fromHeight = 0, parameters, changes, silent }: Mem
   return `${figures.join(",")},[${asked.join(";")}]`;
 }
 
-function modulesText({ perSecond, genesis, upgrades, lacking }: ModulesPlan): string {
+function modulesText({ perSecond, genesis, upgrades, lacking, isCombined }: ModulesPlan): string {
   const names = (choices: readonly ModuleChoice[]): string =>
     choices.map(({ name, version }) => `${name}${version === undefined ? "" : `/${version}`}`).join("+");
   const plans = upgrades.map(({ modules, defect = "plan", atMs }) => `${defect}(${names(modules)})@${atMs}ms`);
   const absent = lacking.map((each) => `lacking(${each.validator},${names([each])})`);
-  return `${perSecond}/s,[${[`genesis(${names(genesis)})`, ...plans, ...absent].join(";")}]`;
+  return `${perSecond}/s,[${[`genesis(${names(genesis)})`, ...plans, ...absent, ...(isCombined === true ? ["combined"] : [])].join(";")}]`;
 }
 
 function builderText({ strategy, bond, bundlesPerSecond, buildMs, chance }: BuilderPlan): string {

@@ -15,6 +15,8 @@ import { createStream } from "../trace/streams.ts";
 export interface Ed25519Keys {
   publicKeyOf(secretKey: Uint8Array): Uint8Array;
   sign(secretKey: Uint8Array, message: Uint8Array): Uint8Array;
+  /** CM1: if present, `actorOf` keeps one actor for each account here, so that the clients of several modules share its nonces. */
+  readonly actors?: Map<AccountId, Actor>;
 }
 
 export interface Actor {
@@ -160,6 +162,9 @@ export function workloadGenesis(options: {
   for (const { asset, amount } of balances) if (asset === FEE_ASSET) issued += amount;
   balances.push({ account: cast.vault, asset: FEE_ASSET, amount: RANGE - 1n - MINT_ROOM - issued });
   const sections = parts.reduce<Partial<Genesis>>((all, part) => Object.assign(all, part.sections), {});
+  // A longer list of markets begins with the shorter ones.
+  const listings = parts.flatMap((part) => part.sections?.listings ?? []).sort((a, b) => a.markets.length - b.markets.length);
+  if (listings.length > 0) Object.assign(sections, { listings: listings.at(-1) });
   const planned = parts.flatMap((part) => part.sections?.plan?.modules ?? []).sort((left, right) => left.id - right.id);
   return { assets, balances, ...sections, ...(sections.plan && { plan: { ...sections.plan, modules: planned } }) };
 }
@@ -218,5 +223,7 @@ export function squattersOf({ scenario, ed25519 }: { readonly scenario: Scenario
 
 export function actorOf(ed25519: Ed25519Keys, secretKey: Uint8Array): Actor {
   const account = toHex<AccountId>(ed25519.publicKeyOf(secretKey));
-  return { account, sign: (message) => ed25519.sign(secretKey, message), nonce: 0 };
+  const actor = ed25519.actors?.get(account) ?? { account, sign: (message: Uint8Array) => ed25519.sign(secretKey, message), nonce: 0 };
+  ed25519.actors?.set(account, actor);
+  return actor;
 }

@@ -2,7 +2,7 @@
  *  the receipt ledger, which recomputes balances from reported receipts. Neither may use the module's `state/`. */
 
 import type { Keygen } from "../../engine/sealing/keygen/interface.ts";
-import type { Ledger } from "../../ledger/ledger.ts";
+import type { Ledger, LedgerOptions } from "../../ledger/ledger.ts";
 import type { ModuleState } from "../../ledger/modules/interface.ts";
 import type { ExecutableBlock, ExecutionResult } from "../../types/application.ts";
 import type { BlockHeader } from "../../types/blocks/block.ts";
@@ -35,6 +35,9 @@ export interface FollowerContext {
   readonly ledger: Ledger;
   /** Opens another ledger of the same chain at genesis, with these implementations in place of their modules' own. */
   openLedger(...replacements: readonly ModuleState[]): Ledger;
+  /** What the ledger was created with. */
+  readonly options: LedgerOptions;
+  readonly scenario: Scenario;
   /** The names of the modules that the scenario uses. */
   readonly used: readonly string[];
   /** The run's signature suite. */
@@ -42,6 +45,8 @@ export interface FollowerContext {
 }
 
 export interface Follower {
+  /** Called before the auditor's ledger executes the block. */
+  prepare?(block: ExecutableBlock): void;
   /** Called after the auditor's ledger has executed the block. Describes the first violated invariant or difference from a model. */
   follow(block: ExecutableBlock, result: ExecutionResult): string | undefined;
 }

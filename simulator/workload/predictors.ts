@@ -9,7 +9,7 @@ import { asciiBytes, concatBytes, fromHex, toHex } from "../../types/bytes.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import type { ChainId, TransactionHash } from "../../types/ids.ts";
 import type { Operation } from "../../types/transactions/transaction.ts";
-import { hasMovingPrices, hasPrivileged, needsLegacy, readsValidators } from "../modules/declared.ts";
+import { hasMovingPrices, hasPrivileged, isCombined, needsLegacy, readsValidators } from "../modules/declared.ts";
 import { LedgerModel } from "./ledger_model.ts";
 import type { ModelReceipt } from "./ledger_model_records.ts";
 import { type AuditedRun, firstDefined, type ModelHooks } from "./module_model.ts";
@@ -21,7 +21,7 @@ export function createPredictor(genesis: Genesis, modules: readonly ModelHooks[]
   if (genesis.application === "null") return nullPredictor(chainId, NULL_TAGS[finalityOf(genesis)]);
   if (
     run.scenario.bridge !== undefined ||
-    [needsLegacy, hasMovingPrices, hasPrivileged, readsValidators].some((test) => test(run.scenario, modules))
+    [isCombined, needsLegacy, hasMovingPrices, hasPrivileged, readsValidators].some((test) => test(run.scenario, modules))
   )
     return new ReplayPredictor(genesis, modules, run);
   return ledgerPredictor(new LedgerModel({ genesis, chainId, limits: LEDGER_LIMITS, modules, run }));

@@ -4,7 +4,7 @@
 import { validatorSetContext } from "../../crypto/hashes.ts";
 import { applyToEpochs, keySharingOf } from "../../engine/replica/blocks/apply_block.ts";
 import { createEpochMachine, type EpochMachine, epochParametersOf } from "../../engine/replica/epochs/epoch_machine.ts";
-import { createLedger, type Ledger, type LedgerOptions } from "../../ledger/ledger.ts";
+import { createLedger, type Ledger } from "../../ledger/ledger.ts";
 import type { ModuleState } from "../../ledger/modules/interface.ts";
 import { auditWith } from "../../ledger/modules/ledger_audit.ts";
 import type { ExecutableBlock, ExecutionResult, ParsedTransaction } from "../../types/application.ts";
@@ -14,15 +14,14 @@ import type { Codec } from "../../types/codec.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import type { TransactionHash } from "../../types/ids.ts";
 import { signedReadinessProofCodec } from "../../types/members/member_request.ts";
-import { localErrorOf } from "../../types/modules/result_codes.ts";
 import { encodeContent } from "../../types/sealing/envelope.ts";
 import { handoverMessageCodec, signedKeygenMessageCodec } from "../../types/sealing/keygen.ts";
 import type { OpenResult } from "../../types/sealing/sealing.ts";
 import { TRANSACTION_CODES } from "../../types/transactions/result_codes.ts";
-import { signedTransactionCodec, type TransactionPayload } from "../../types/transactions/transaction.ts";
+import type { TransactionPayload } from "../../types/transactions/transaction.ts";
 import type { ValidatorSet } from "../../types/votes/validator_set.ts";
-import { statesOf } from "../modules/declared.ts";
-import { readRun, splitRuns } from "../modules/model_runs.ts";
+import { operationsOf } from "../combined/operations.ts";
+import { isCombined, statesOf } from "../modules/declared.ts";
 import { switchesOf } from "./genesis.ts";
 import type { ModelReceipt, ModelSealed } from "./ledger_model_records.ts";
 import { type AuditedRun, type Follower, firstDefined, type ModelHooks } from "./module_model.ts";
@@ -32,6 +31,7 @@ import { encodeTransaction } from "./transaction_bytes.ts";
 export class ReplayPredictor implements Predictor {
   readonly model = undefined;
   readonly #run: AuditedRun;
+  readonly #modules: readonly ModelHooks[];
   readonly #ledger: Ledger;
   readonly #epochs: EpochMachine | undefined;
   readonly #firstSet: ValidatorSet;
@@ -42,28 +42,34 @@ export class ReplayPredictor implements Predictor {
   constructor(genesis: Genesis, modules: readonly ModelHooks[], run: AuditedRun) {
     const { scenario, cluster, keygen } = run;
     const states = statesOf(scenario, modules, undefined);
-    const open = (replacements: readonly ModuleState[], audit?: LedgerOptions["audit"]): Ledger =>
-      createLedger({
-        audit,
-        genesis,
-        chainId: cluster.chainId,
-        modules: states.map((state) => replacements.find(({ api }) => api === state.api) ?? state),
-        switches: genesis.members === undefined ? switchesOf(scenario) : undefined,
-        suites: { bls: cluster.bls, verifyEd25519: cluster.verifyEd25519 },
-      });
-    const openLedger = (...replacements: readonly ModuleState[]): Ledger => open(replacements);
+    const options = {
+      genesis,
+      chainId: cluster.chainId,
+      modules: states,
+      switches: genesis.members === undefined ? switchesOf(scenario) : undefined,
+      suites: { bls: cluster.bls, verifyEd25519: cluster.verifyEd25519 },
+    };
+    const openLedger = (...replacements: readonly ModuleState[]): Ledger =>
+      createLedger({ ...options, modules: states.map((state) => replacements.find(({ api }) => api === state.api) ?? state) });
+    this.#modules = modules;
+    this.#run = run;
     const audit = auditWith(({ detail }) => {
       this.#violation = detail;
     });
-    this.#run = run;
-    this.#ledger = open([], audit);
+    this.#ledger = createLedger({ ...options, audit });
     const { set } = validatorSetContext({ epoch: genesis.epoch, validators: genesis.validators });
     this.#firstSet = set;
     const parameters = epochParametersOf(this.#ledger);
     this.#epochs = scenario.members && createEpochMachine({ genesis: set, timeMs: genesis.timeMs, parameters, custody: keygen?.custody });
-    const used = modules.filter(({ state }) => state !== undefined && states.includes(state));
-    const context = { ledger: this.#ledger, openLedger, used: states.map(({ api }) => api.name), verifyEd25519: cluster.verifyEd25519 };
+    const used = modules.filter(({ state }) => state === undefined || states.includes(state));
+    const names = states.map(({ api }) => api.name);
+    const context = { ledger: this.#ledger, openLedger, options, scenario, used: names, verifyEd25519: cluster.verifyEd25519 };
     this.#followers = used.flatMap((each) => each.createFollower?.(context) ?? []);
+  }
+
+  /** Only read it. */
+  get ledger(): Ledger {
+    return this.#ledger;
   }
 
   get height(): number {
@@ -74,6 +80,7 @@ export class ReplayPredictor implements Predictor {
     const lane = turns.map((id) => block.transactions.find(({ hash }) => hash === id) as AuditedTransaction);
     const ordered = [...lane, ...block.transactions.slice(lane.length)];
     const executable = this.#executableOf(block, ordered);
+    for (const follower of this.#followers) follower.prepare?.(executable);
     const result = this.#ledger.execute(executable);
     const receipts = new Map<string, ModelReceipt>(result.receipts.map((receipt) => [receipt.hash, receipt]));
     const results = [...(result.bundle ?? [])];
@@ -81,7 +88,7 @@ export class ReplayPredictor implements Predictor {
       const group = payloads && results.shift();
       return group?.isIncluded === true ? group.receipts : undefined;
     });
-    this.#count(ordered, receipts, result);
+    this.#count(executable, result);
     const error = firstDefined(this.#followers, (follower) => follower.follow(executable, result)) ?? this.#violation;
     return {
       receipts: block.transactions.map(({ hash }) => receipts.get(hash) ?? KEYGEN_RECEIPT),
@@ -128,25 +135,15 @@ export class ReplayPredictor implements Predictor {
   }
 
   /** DM6, by the receipts. */
-  #count(transactions: readonly AuditedTransaction[], receipts: ReadonlyMap<string, ModelReceipt>, result: ExecutionResult): void {
-    const { tally } = this.#run;
+  #count(block: ExecutableBlock, result: ExecutionResult): void {
+    const { tally, scenario } = this.#run;
     if (tally === undefined) return;
-    const apis = this.#ledger.modules.active.map(({ api }) => api);
-    for (const api of apis) tally.expect(api);
+    for (const { api } of this.#ledger.modules.active) tally.expect(api);
     for (const { module, handler, message } of result.moduleFailures ?? []) {
       tally.addThrow(`${module}.${handler}`, Object.assign(new Error(message.split("\n")[0]), { stack: message }));
     }
-    for (const { hash, bytes, payload, sealed } of transactions) {
-      const slots = (payload ?? decodeAs(bytes, signedTransactionCodec)?.payload)?.operations ?? sealed?.content ?? [];
-      const codes = [...(receipts.get(hash)?.operationCodes ?? [])];
-      for (const run of typeof slots === "string" ? [] : splitRuns(slots)) {
-        const [[code], long] = [codes.splice(0, run.length), readRun(run)];
-        const api = apis.find(({ id }) => id === long?.module);
-        const operation = Object.keys(api?.operations ?? {})[long?.operation ?? 0];
-        if (code === undefined || api === undefined || operation === undefined) continue;
-        tally.addResult(`${api.name}.${operation}`, localErrorOf(code, api.id, apis)?.name ?? this.#ledger.describeCode(code));
-      }
-    }
+    for (const { name, result: outcome } of operationsOf({ ledger: this.#ledger, block, result }, this.#modules))
+      if (isCombined(scenario) || tally.isExpected(name)) tally.addResult(name, outcome);
   }
 }
 

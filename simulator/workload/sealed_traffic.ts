@@ -155,7 +155,12 @@ export function sealOperations(
   const { key, traffic } = sealed;
   if (key === undefined) return;
   const { client, actor, fee, atUs, validator } = given;
-  const made = make(sealed, key, { actor, content, gasLimit: content.length, fee });
+  const made = make(sealed, key, {
+    actor,
+    content,
+    gasLimit: content.length,
+    fee: traffic.offerFactor * fee,
+  });
   sealed.truths.tell(made.hash, { type: "content", content, seed: made.seed });
   traffic.simulatedClient.send({ client, bytes: made.bytes, hash: made.hash, expiryHeight: made.expiryHeight, validator, onDone }, atUs);
 }

@@ -1,11 +1,10 @@
 /** What the traffic of a module may know of the simulated validators. */
 
 import { toHex } from "../../types/bytes.ts";
-import type { SimulatedCluster } from "../cluster/cluster.ts";
 import type { World } from "../cluster/world.ts";
 import type { SimulatedNodes } from "./module_traffic.ts";
 
-export const simulatedNodesOf = (world: World, cluster: () => SimulatedCluster): SimulatedNodes => ({
+export const simulatedNodesOf = (world: World, applicationOf: SimulatedNodes["applicationOf"]): SimulatedNodes => ({
   genesis: { epoch: world.genesis.epoch, validators: world.genesis.validators },
   bls: world.bls,
   verifyEd25519: world.ed25519.verify,
@@ -13,5 +12,5 @@ export const simulatedNodesOf = (world: World, cluster: () => SimulatedCluster):
     blsSecretKey,
     ed25519PublicKey: toHex(world.ed25519.publicKeyOf(world.ed25519SecretKeys[node] as Uint8Array)),
   })),
-  applicationOf: (node) => cluster().nodes[node]?.application,
+  applicationOf,
 });

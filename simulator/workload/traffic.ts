@@ -13,6 +13,8 @@ export interface Traffic {
   readonly chainId: ChainId;
   readonly stream: Stream;
   readonly simulatedClient: SimulatedClient;
+  /** CM1: an ordinary transaction offers so many times the fixed fee. */
+  readonly offerFactor: number;
   /** No new transaction starts from this time on. */
   readonly stopsAtUs: number;
   /** Recently sent transactions, newest last. */
@@ -66,7 +68,7 @@ export function compose(traffic: Traffic, actor: Actor, operations: readonly Ope
   const nonce = changes.nonce ?? actor.nonce++;
   const lifetime = stream.chance(SOON_CHANCE) ? stream.between(...EXPIRES_SOON) : EXPIRES_IN;
   const expiryHeight = changes.expiryHeight ?? Height.of(simulatedClient.finalHeight + lifetime);
-  const { feeMax = BigInt(feeOf(traffic.gasOf(operations))), chainId = traffic.chainId } = changes;
+  const { feeMax = BigInt(traffic.offerFactor * feeOf(traffic.gasOf(operations))), chainId = traffic.chainId } = changes;
   const bytes = encodeTransaction({ chainId, sender: actor.account, nonce, expiryHeight, feeMax, operations }, actor.sign);
   return { bytes, hash: hashTransaction(bytes), expiryHeight, nonce };
 }

@@ -4,7 +4,9 @@
 
 import { hashTransaction } from "../../crypto/hashes.ts";
 import { assert, unreachable } from "../../types/assert.ts";
+import { PRICE_MULTIPLE_MAX } from "../../types/fees/prices.ts";
 import { type ChainId, Height } from "../../types/ids.ts";
+import { isCombined } from "../modules/declared.ts";
 import { type Scenario, SEALED_KINDS, WORKLOAD_KINDS, type WorkloadKind } from "../scenario/manifest.ts";
 import type { Fact } from "../trace/facts.ts";
 import { createStream, type Stream } from "../trace/streams.ts";
@@ -73,7 +75,10 @@ const LATE = Height.of(10_000_000);
 /** A client waits while it has this many open transactions, a quarter of the nonce window. */
 const OPEN_MAX = 64;
 
-export function createWorkload(options: WorkloadOptions): Workload {
+export const createWorkload = (options: WorkloadOptions): Workload =>
+  startWorkload(isCombined(options.scenario) ? { ...options, ed25519: { ...options.ed25519, actors: new Map() } } : options);
+
+function startWorkload(options: WorkloadOptions): Workload {
   const { scenario, stream, chainId } = options;
   const { clients, perSecond, burst, mix } = scenario.workload;
   const byzantineValidators = new Set(scenario.byzantine.map(({ validator }) => validator));
@@ -85,6 +90,7 @@ export function createWorkload(options: WorkloadOptions): Workload {
   const traffic: Traffic = {
     ...{ cast, chainId, stream, simulatedClient, recent: [] },
     gasOf: createGasOf(options.modules),
+    offerFactor: isCombined(scenario) ? PRICE_MULTIPLE_MAX : 1,
     get stopsAtUs() {
       return isBusy ? endsAtUs : 0;
     },

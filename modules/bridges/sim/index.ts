@@ -7,6 +7,7 @@ import { findScenario } from "../../../simulator/scenario/library.ts";
 import { bridgeGenesis, PARAMETERS } from "./cast.ts";
 import { connectBridge } from "./connect.ts";
 import { MUTANTS } from "./mutants.ts";
+import { limitAndPause } from "./scripts.ts";
 import { extendSeed } from "./seeds.ts";
 
 export const sim: ModuleSim = {
@@ -15,6 +16,7 @@ export const sim: ModuleSim = {
   genesis: bridgeGenesis,
   connectClusters: (run) => connectBridge(run)?.hooks,
   extendSeed,
+  scripts: (context) => [limitAndPause(context)],
   mutants: MUTANTS,
   mutationCase,
 };

@@ -5,9 +5,12 @@ import type { ModuleSim } from "../../../simulator/module_sim.ts";
 import { BuildersModel } from "./model.ts";
 import { MUTANTS } from "./mutants.ts";
 import { createReceiptRules } from "./receipt_rules.ts";
+import { legacyOperations, scripts } from "./scripts.ts";
 
 export const sim: ModuleSim = {
   createModel: (context) => new BuildersModel(context),
   createReceiptRules,
+  legacyOperations,
+  scripts,
   mutants: MUTANTS,
 };

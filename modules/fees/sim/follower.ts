@@ -1,6 +1,6 @@
 /** Checks a ledger after each block: its prices are the model's, no fee exceeds its offer, and no offer is refused that FE3 or FE4
- *  accepts. Fees and use are computed from the transactions and their result codes. Only the gas of hooks and handlers is taken from
- *  the ledger. */
+ *  accepts. Fees and use are computed from the transactions and their result codes. Only the gas of hooks and handlers, and the part
+ *  that other shards have run, is taken from the ledger. */
 
 import type { TariffReading } from "../../../ledger/fees/tariff.ts";
 import type { Ledger } from "../../../ledger/ledger.ts";
@@ -11,6 +11,7 @@ import type { ExecutableBlock, ExecutionResult, ParsedTransaction, TransactionRe
 import { gasOfOperations, weightsOf } from "../../../types/fees/gas.ts";
 import { FEE_DIMENSIONS, type PerDimension, perDimension } from "../../../types/fees/prices.ts";
 import type { AccountId } from "../../../types/ids.ts";
+import type { MarketsReader } from "../../../types/markets/markets.ts";
 import { decodeContent } from "../../../types/sealing/envelope.ts";
 import { TRANSACTION_CODES as CODES } from "../../../types/transactions/result_codes.ts";
 import { OPERATION_KINDS } from "../../../types/transactions/transaction.ts";
@@ -63,7 +64,8 @@ export function createFollower({ ledger }: Pick<FollowerContext, "ledger">): Fol
       }
       const error = findRefusalError(charges, model) ?? findDebitError(charges, { isExact: true });
       const hookGas = Math.min(tariff.use.hookGas, Math.floor((model.targets.gas * elapsedMs) / 2));
-      model.addBlock(useOf(charges, { hookGas: hookGas + tariff.handlerGas, returned: block.built && model.floors }), elapsedMs);
+      const use = useOf(charges, { hookGas: tariff.handlerGas, returned: block.built && model.floors });
+      model.addBlock({ ...use, gas: busiestShardGasOf(ledger, use.gas) + hookGas }, elapsedMs);
       return error ?? findPriceError(model, tariff);
     },
   };
@@ -109,6 +111,16 @@ function useOf(
     if (transaction.sealed !== undefined) use.sealed += part;
   }
   return use;
+}
+
+/** SH14: only the busiest shard's gas raises prices. The hub has all that was not routed to another one. */
+function busiestShardGasOf(ledger: Ledger, gas: number): number {
+  const [, ...others] = (ledger.service("markets") as MarketsReader | undefined)?.sharding?.lastLoad().shards ?? [];
+  const routed = others.map((each) => Math.round(1_000 * each));
+  return Math.max(
+    routed.reduce((left, each) => left - each, gas),
+    ...routed,
+  );
 }
 
 function findRefusalError(charges: readonly Charge[], { floors, prices, lowest = prices }: PriceModel): string | undefined {

@@ -3,11 +3,12 @@
 import type { ModuleSim } from "../../../simulator/module_sim.ts";
 import { createFollower } from "./follower.ts";
 import { MUTANTS } from "./mutants.ts";
-import { hasFees, PARAMETERS, spammersOf, startSpam } from "./traffic.ts";
+import { combinedParametersOf, hasFees, PARAMETERS, spammersOf, startSpam } from "./traffic.ts";
 
 export const sim: ModuleSim = {
   directory: import.meta.dirname,
   parameters: PARAMETERS,
+  parametersOf: combinedParametersOf,
   movesPrices: true,
   genesis: (keys) => (hasFees(keys.scenario) ? { feePayers: spammersOf(keys) } : undefined),
   startTraffic: (context) => (hasFees(context.scenario) ? startSpam(context) : undefined),

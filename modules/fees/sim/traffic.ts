@@ -1,7 +1,7 @@
 /** Spam on a simulated chain with moving prices. For the first third of the run it is ten times the target. Then it falls below the
  *  target, so that prices fall while offers of all heights keep arriving. The scenario's other clients offer the floors. */
 
-import { choicesOf, type WorkloadKeys } from "../../../simulator/modules/declared.ts";
+import { choicesOf, isCombined, type WorkloadKeys } from "../../../simulator/modules/declared.ts";
 import type { Scenario } from "../../../simulator/scenario/manifest.ts";
 import { createStream } from "../../../simulator/trace/streams.ts";
 import { type Actor, actorOf, FEE_ASSET, feeOf, WORKLOAD_FEES } from "../../../simulator/workload/genesis.ts";
@@ -16,6 +16,10 @@ import { parametersFrom } from "../parameters.ts";
 
 const TARGET = 20;
 export const PARAMETERS = { ...parametersFrom(WORKLOAD_FEES), transactionTarget: TARGET, gasTarget: 2 * TARGET };
+
+/** CM1: the clients of all modules together raise prices, but leave them below what those clients offer. */
+export const combinedParametersOf = ({ scenario }: WorkloadKeys) =>
+  isCombined(scenario) ? { ...PARAMETERS, transactionTarget: 8 * TARGET, gasTarget: 100_000 } : undefined;
 
 /** Above the numbers of all other clients. */
 const FIRST_CLIENT = 13_000;
@@ -40,7 +44,7 @@ export function startSpam(context: TrafficContext): ModuleTraffic {
   const { simulatedClient } = traffic;
   const stream = createStream(scenario.seed, "priced spam");
   const spammers = spammersOf(context);
-  const floodEndsAtUs = (1_000 * scenario.phases.faultsMs) / 3;
+  const floodEndsAtUs = isCombined(scenario) ? 0 : (1_000 * scenario.phases.faultsMs) / 3;
   /** FE17: by spammer, the nonces of transactions that were refused, which it signs again. */
   const refused = spammers.map((): number[] => []);
 

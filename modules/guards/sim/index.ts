@@ -3,6 +3,7 @@
 import type { ModuleSim } from "../../../simulator/module_sim.ts";
 import { createFollower } from "./follower.ts";
 import { MUTANTS } from "./mutants.ts";
+import { useSecondKey } from "./scripts.ts";
 import { guardsGenesis, PARAMETERS, startGuardsTraffic } from "./traffic.ts";
 
 export const sim: ModuleSim = {
@@ -11,5 +12,6 @@ export const sim: ModuleSim = {
   startTraffic: startGuardsTraffic,
   createFollower,
   directory: import.meta.dirname,
+  scripts: (context) => [useSecondKey(context)],
   mutants: MUTANTS,
 };

@@ -8,19 +8,22 @@ import { hidden } from "../api.ts";
 import { compareHidden } from "./comparison.ts";
 import { HiddenFollower } from "./follower.ts";
 import { MUTANTS } from "./mutants.ts";
+import { openAndRetire } from "./scripts.ts";
 import { stateWithTokens } from "./tokens.ts";
-import { HiddenTraffic, hiddenGenesis, PARAMETERS } from "./traffic.ts";
+import { combinedParametersOf, HiddenTraffic, hiddenGenesis, PARAMETERS } from "./traffic.ts";
 
 const SECONDS_PER_CASE = 30;
 
 export const sim: ModuleSim = {
   parameters: PARAMETERS,
+  parametersOf: combinedParametersOf,
   verifyProof: stateWithTokens.verifyProof,
   genesis: hiddenGenesis,
   startTraffic: (context) => (namesModule(context.scenario, hidden.name) ? new HiddenTraffic(context) : undefined),
   createFollower: ({ ledger }) => new HiddenFollower(ledger),
   extendSeed: withSealing,
   directory: import.meta.dirname,
+  scripts: (context) => [openAndRetire(context)],
   mutants: MUTANTS,
   mutationCase,
 };

@@ -2,7 +2,7 @@
  *  a maker keeps a bid and an ask in it. The perpetuals are those of margin's traffic. */
 
 import type { Ledger } from "../../../ledger/ledger.ts";
-import type { WorkloadKeys } from "../../../simulator/modules/declared.ts";
+import { isCombined, type WorkloadKeys } from "../../../simulator/modules/declared.ts";
 import type { Fact } from "../../../simulator/trace/facts.ts";
 import { createStream, type Stream } from "../../../simulator/trace/streams.ts";
 import { type Actor, actorOf, FEE_ASSET, feeOf, type ModuleGenesis, SECOND_ASSET } from "../../../simulator/workload/genesis.ts";
@@ -30,14 +30,19 @@ const FIRST_CLIENT = 23_000;
 const PAUSE_US = { simulated: 250_000, real: 1_200_000, maker: 1_000_000 };
 
 /** Short enough for auctions to end and pools to wind up within a run. */
-export const PARAMETERS = {
+const parametersWith = (perpetual: number) => ({
   accountFee: 3n,
   patienceMs: 5_000,
   pools: formatPoolList([
     { market: SPOT, lots: 100, feePpm: 333, collectMs: 2_000 },
-    { market: PERPETUAL, lots: 10, feePpm: 0, collectMs: 0 },
+    { market: perpetual, lots: 10, feePpm: 0, collectMs: 0 },
   ]),
-};
+});
+
+export const PARAMETERS = parametersWith(PERPETUAL);
+
+/** CM1: a second spot market comes before the perpetuals. */
+export const combinedParametersOf = ({ scenario }: WorkloadKeys) => (isCombined(scenario) ? parametersWith(PERPETUAL + 1) : undefined);
 
 export function hiddenGenesis(keys: WorkloadKeys): ModuleGenesis | undefined {
   if (!namesModule(keys.scenario, hidden.name)) return undefined;

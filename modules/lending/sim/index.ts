@@ -6,6 +6,7 @@ import { LENDING_LIMITS } from "../limits.ts";
 import { compareLending, STEPS_OF_SEED } from "./comparison.ts";
 import { LendingFollower } from "./follower.ts";
 import { MUTANTS } from "./mutants.ts";
+import { scripts } from "./scripts.ts";
 import { lendingGenesis, PARAMETERS, startLendingTraffic } from "./traffic.ts";
 
 export const sim: ModuleSim = {
@@ -14,6 +15,7 @@ export const sim: ModuleSim = {
   startTraffic: startLendingTraffic,
   createFollower: ({ ledger }) => new LendingFollower({ ledger, limits: LENDING_LIMITS }),
   directory: import.meta.dirname,
+  scripts,
   mutants: MUTANTS,
   mutationCase,
 };

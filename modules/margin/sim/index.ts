@@ -6,6 +6,7 @@ import { MARGIN_LIMITS } from "../limits.ts";
 import { compareMargin } from "./comparison.ts";
 import { MarginFollower } from "./follower.ts";
 import { MUTANTS } from "./mutants.ts";
+import { scripts } from "./scripts.ts";
 import { marginGenesis, PARAMETERS, startMarginTraffic } from "./traffic.ts";
 
 const OPERATIONS_PER_CASE = 6_000;
@@ -25,6 +26,7 @@ export const sim: ModuleSim = {
     return { follow: (block, result) => follower.follow(ledger, block, result) };
   },
   directory: import.meta.dirname,
+  scripts,
   mutants: MUTANTS,
   mutationCase,
 };

@@ -7,6 +7,7 @@ import { floodGenesis, startFloodTraffic } from "./flood_traffic.ts";
 import { MarketsModuleModel } from "./module_model.ts";
 import { MUTANTS } from "./mutants.ts";
 import { createReceiptRules } from "./receipt_rules.ts";
+import { legacyOperations, scripts } from "./scripts.ts";
 import { startMarketTraffic, tradersGenesis, upgradeOf } from "./traffic.ts";
 
 const OPERATIONS_PER_CASE = 2_000;
@@ -18,6 +19,8 @@ export const sim: ModuleSim = {
   upgradeOf,
   startTraffic: (context) => (context.scenario.markets?.flood === true ? startFloodTraffic : startMarketTraffic)(context),
   directory: import.meta.dirname,
+  legacyOperations,
+  scripts,
   mutants: MUTANTS,
   mutationCase,
 };

@@ -2,6 +2,7 @@
  *  Traders remember only what they sent, and predict no result. */
 
 import { plannedMarketsOf } from "../../../crypto/planned_markets.ts";
+import { isCombined } from "../../../simulator/modules/declared.ts";
 import { startPlanTraffic } from "../../../simulator/modules/plan_traffic.ts";
 import type { Scenario } from "../../../simulator/scenario/manifest.ts";
 import { createStream } from "../../../simulator/trace/streams.ts";
@@ -60,6 +61,18 @@ const OPENINGS = [0, 1].flatMap((subaccount) => [
   ...ASSETS.map((asset) => ({ type: "deposit", subaccount, asset, grains: GRAINS }) as const),
 ]);
 
+/** CM1: the first market is that of lending and hidden pools, whose prices random traders would spoil. Contracts come behind these. */
+const COMBINED_LISTINGS = {
+  assets: ASSETS.map((asset) => ({ asset, grainDigits: 0, unit: 100 })),
+  markets: [
+    { base: FEE_ASSET, quote: SECOND_ASSET, lot: 100, tickValue: 1 },
+    { base: SECOND_ASSET, quote: FEE_ASSET, lot: 3, tickValue: 1 },
+  ],
+};
+
+/** The spot markets in which random traders begin. */
+export const tradedMarketsOf = (scenario: Scenario): number[] => (isCombined(scenario) ? [2] : [1, 2]);
+
 interface Sending {
   readonly atUs: number;
   readonly expiryHeight?: Height;
@@ -71,7 +84,8 @@ export function tradersGenesis({ scenario, ed25519 }: Pick<TrafficContext, "scen
   if (scenario.markets === undefined) return undefined;
   const { venue, traders, operators, casts } = participantsOf(scenario, ed25519);
   const spenders = [venue, ...traders, ...operators, ...casts.flatMap(({ actors }) => actors)];
-  return { spenders, sections: marketsSectionOf(venue.account, scenario.markets.version) };
+  const sections = marketsSectionOf(venue.account, scenario.markets.version);
+  return { spenders, sections: isCombined(scenario) ? { ...sections, listings: COMBINED_LISTINGS } : sections };
 }
 
 function participantsOf({ seed, markets }: Scenario, ed25519: Ed25519Keys) {
@@ -103,7 +117,7 @@ export function startMarketTraffic(context: TrafficContext): ModuleTraffic | und
   const [upgrade] = operators.map((operator) => startUpgrade(context, { venue, operator }));
   const versionOf = (): number => (plan.version === 1 && upgrade?.outstanding().length !== 0 ? 1 : 2);
   const stream = createStream(seed, "market workload");
-  const memory = new Memory(venue.account, { finalHeight: () => simulatedClient.finalHeight, versionOf });
+  const memory = new Memory(venue.account, { finalHeight: () => simulatedClient.finalHeight, versionOf }, tradedMarketsOf(scenario));
   const known = { model: memory, stream, people: traders.map(({ account }) => account), assets: ASSETS };
   const firstClient = workload.clients + builders.length;
   const meanUs = Math.floor(1_000_000 / Math.max(1, plan.perSecond));
@@ -158,7 +172,7 @@ interface SeenChain {
 class Memory implements MarketsView {
   readonly parameters: { readonly venue: AccountId };
   readonly #chain: SeenChain;
-  readonly #markets: number[] = [1, 2];
+  readonly #markets: number[];
   readonly #agents = new Map<string, ViewedAgent>();
   #orders: readonly ViewedOrder[] = [];
   timeMs = 0;
@@ -166,7 +180,8 @@ class Memory implements MarketsView {
   readonly agents = { get: (key: string) => this.#agents.get(key), all: () => [...this.#agents.values()] };
   readonly orders = { all: () => this.#orders };
 
-  constructor(venue: AccountId, chain: SeenChain) {
+  constructor(venue: AccountId, chain: SeenChain, markets: number[]) {
+    this.#markets = markets;
     this.parameters = { venue };
     this.#chain = chain;
   }

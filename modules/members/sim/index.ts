@@ -5,6 +5,7 @@ import type { ModuleSim } from "../../../simulator/module_sim.ts";
 import { createMembersModel } from "./module_model.ts";
 import { MUTANTS } from "./mutants.ts";
 import { RECEIPT_RULES, readMemberRequest } from "./requests.ts";
+import { legacyOperations, scripts } from "./scripts.ts";
 import { ownersOf, startMemberTraffic } from "./traffic.ts";
 
 export const sim: ModuleSim = {
@@ -13,5 +14,7 @@ export const sim: ModuleSim = {
   createReceiptRules: () => RECEIPT_RULES,
   readTransaction: readMemberRequest,
   startTraffic: startMemberTraffic,
+  legacyOperations,
+  scripts,
   mutants: MUTANTS,
 };

@@ -33,16 +33,22 @@ export function startMemberTraffic(context: TrafficContext): ModuleTraffic | und
   return scenario.members && keyChangeOf && startOwners({ ...context, keyChangeOf });
 }
 
+export function signRequest({ scenario, traffic: { chainId } }: TrafficContext, owner: Actor, operation: MemberOperation) {
+  const isPriced = choicesOf(scenario.modules).some(({ name }) => name === "fees");
+  const feeMax = BigInt((isPriced ? PRICE_MULTIPLE_MAX : 1) * feeOf(1));
+  const request = { chainId, sender: owner.account, nonce: owner.nonce++, expiryHeight: LATE, feeMax, operation };
+  const bytes = signedMemberRequestCodec.encode({ request, signature: owner.sign(memberRequestSigningBytes(request)) });
+  return { bytes, hash: hashTransaction(bytes), expiryHeight: LATE };
+}
+
 function startOwners(context: TrafficContext & { readonly keyChangeOf: KeyChangeOf }): ModuleTraffic {
   const { scenario, keyChangeOf, addressOf } = context;
-  const { chainId, simulatedClient } = context.traffic;
+  const { simulatedClient } = context.traffic;
   const owners = ownersOf(context);
   const changes = scenario.members?.changes ?? [];
   const lasting = lastingHonest(scenario);
   const client = scenario.workload.clients + (scenario.builders?.length ?? 0);
   const ownerOf = (validator: number): Actor => owners[validator] as Actor;
-  const isPriced = choicesOf(scenario.modules).some(({ name }) => name === "fees");
-  const feeMax = BigInt((isPriced ? PRICE_MULTIPLE_MAX : 1) * feeOf(1));
   let epoch = 0;
   let seats: readonly number[] = Array.from({ length: scenario.members?.seats ?? 0 }, (_, index) => index);
   /** Changes that need admission votes and can be voted on already. */
@@ -54,12 +60,9 @@ function startOwners(context: TrafficContext & { readonly keyChangeOf: KeyChange
     operation: MemberOperation,
     next: { readonly atUs: number; readonly onFinal?: (atUs: number) => void },
   ): void {
-    const owner = ownerOf(validator);
-    const request = { chainId, sender: owner.account, nonce: owner.nonce++, expiryHeight: LATE, feeMax, operation };
-    const bytes = signedMemberRequestCodec.encode({ request, signature: owner.sign(memberRequestSigningBytes(request)) });
     const onDone = ({ type, atUs }: Outcome): void =>
       type === "final" ? next.onFinal?.(atUs) : ask(validator, operation, { ...next, atUs: atUs + AGAIN_US });
-    simulatedClient.send({ client, bytes, hash: hashTransaction(bytes), expiryHeight: LATE, onDone }, next.atUs);
+    simulatedClient.send({ client, ...signRequest(context, ownerOf(validator), operation), onDone }, next.atUs);
   }
 
   /** The member whose validator this node is. */

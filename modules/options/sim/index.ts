@@ -8,6 +8,7 @@ import { OPTIONS_LIMITS } from "../limits.ts";
 import { compareOptions } from "./comparison.ts";
 import { OptionsFollower } from "./follower.ts";
 import { MUTANTS } from "./mutants.ts";
+import { settleEarly } from "./scripts.ts";
 import { optionsGenesis, PARAMETERS, startOptionsTraffic } from "./traffic.ts";
 
 const OPERATIONS_PER_CASE = 6_000;
@@ -23,6 +24,7 @@ export const sim: ModuleSim = {
     return { follow: (block, result) => follower.follow(ledger, block, result) };
   },
   directory: import.meta.dirname,
+  scripts: (context) => [settleEarly(context)],
   mutants: MUTANTS,
   mutationCase,
 };

@@ -2,7 +2,8 @@
  *  a near one. A maker quotes and takes over, traders sell far options with little margin while the volatility jumps, and a vault sells
  *  near puts. All wait until the module is active, and predict no result. */
 
-import type { WorkloadKeys } from "../../../simulator/modules/declared.ts";
+import { newestLedgerOf, rowsOf } from "../../../simulator/combined/script.ts";
+import { isCombined, type WorkloadKeys } from "../../../simulator/modules/declared.ts";
 import type { Fact } from "../../../simulator/trace/facts.ts";
 import { createStream, type Stream } from "../../../simulator/trace/streams.ts";
 import { type Actor, actorOf, type ModuleGenesis } from "../../../simulator/workload/genesis.ts";
@@ -132,10 +133,16 @@ class Clients implements ModuleTraffic {
     const terms = { batchMs: isFar ? 0 : 2_000, strikes: encodeStrikes([isFar ? FIRST_MARK : NEAR_STRIKE]) };
     const slots = slotsOf(options, "list", { perpetual: this.#perpetual, expiryMs, hasFuture: true, kinds: "both", ...terms });
     this.#send(this.#key, slots, atUs, ([code], doneUs) => {
-      if (code === 0) listed.push({ expiryMs, future: this.#perpetual + 2 + 3 * listed.length });
+      if (code === 0) listed.push({ expiryMs, future: this.#findFuture(expiryMs) ?? this.#perpetual + 2 + 3 * listed.length });
       if (code === 0 && listed.length === 2) this.#begin(doneUs + 1);
       this.#later(doneUs + (code !== 0 ? PAUSE_US : isFar ? 1 : 1_000 * NEAR_MS), (nowUs) => this.#list(nowUs));
     });
+  }
+
+  /** CM1: other clients open markets too. */
+  #findFuture(expiryMs: number): number | undefined {
+    const ledger = isCombined(this.#context.scenario) ? newestLedgerOf(this.#context) : undefined;
+    return ledger && (rowsOf(ledger, options.name, "series").find((row) => row.expiryMs === expiryMs)?.market as number | undefined);
   }
 
   #begin(atUs: number): void {

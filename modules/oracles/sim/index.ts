@@ -6,6 +6,7 @@ import type { FeedPrice } from "../../../types/oracles/feeds.ts";
 import { createFollower } from "./follower.ts";
 import { MUTANTS } from "./mutants.ts";
 import { namesModule, parametersOf, reportersOf, startReporters } from "./reporters.ts";
+import { scripts } from "./scripts.ts";
 
 export const sim: ModuleSim = {
   parametersOf,
@@ -17,6 +18,7 @@ export const sim: ModuleSim = {
     return isOwn ? startReporters(context, (atUs) => pricesAt(scenario.seed, atUs)) : undefined;
   },
   createFollower,
+  scripts,
   mutants: MUTANTS,
 };
 

@@ -2,7 +2,7 @@
  *  their end, and mutated code. */
 
 import { programIdOf } from "../../../crypto/program_ids.ts";
-import type { WorkloadKeys } from "../../../simulator/modules/declared.ts";
+import { isCombined, type WorkloadKeys } from "../../../simulator/modules/declared.ts";
 import { createStream, type Stream } from "../../../simulator/trace/streams.ts";
 import { type Actor, actorOf, FEE_ASSET, feeOf, SECOND_ASSET } from "../../../simulator/workload/genesis.ts";
 import type { ModuleTraffic, TrafficContext } from "../../../simulator/workload/module_traffic.ts";
@@ -38,10 +38,10 @@ export function callersOf({ scenario, ed25519 }: WorkloadKeys): readonly [Actor,
 
 /** Rollups deploy code of their own, and need the bucket for that. */
 export const hasOwnTraffic = ({ scenario }: WorkloadKeys): boolean =>
-  namesModule(scenario, programs.name) && !namesModule(scenario, "rollups");
+  namesModule(scenario, programs.name) && (isCombined(scenario) || !namesModule(scenario, "rollups"));
 
 export function parametersOf(keys: WorkloadKeys) {
-  const isOpen = !hasOwnTraffic(keys);
+  const isOpen = !hasOwnTraffic(keys) || namesModule(keys.scenario, "rollups");
   return { deposit: 100n, byteDeposit: 1n, cellDeposit: 7n, isOpen, deployers: encodeDeployers([callersOf(keys)[0].account]) };
 }
 

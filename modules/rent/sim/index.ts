@@ -1,10 +1,12 @@
 /** Rent's part of the simulator: sleepers and their keeper, the model without eviction, and planted bugs. */
 
+import { type Script, type ScriptContext, send } from "../../../simulator/combined/script.ts";
 import type { ModuleSim } from "../../../simulator/module_sim.ts";
 import { choicesOf } from "../../../simulator/modules/declared.ts";
 import type { Scenario } from "../../../simulator/scenario/manifest.ts";
 import { FEE_ASSET } from "../../../simulator/workload/genesis.ts";
 import { DAY_MS_MIN } from "../../../types/rent/leaf.ts";
+import { slotsOf } from "../../oracles/sim/slots.ts";
 import { rent } from "../api.ts";
 import { state } from "../state/index.ts";
 import { RentModel } from "./model.ts";
@@ -21,7 +23,12 @@ export const sim: ModuleSim = {
     const model = new RentModel(openLedger(state), FEE_ASSET);
     return { follow: (block, result) => model.follow(ledger, block, result) };
   },
+  scripts: (context) => [renewOther(context)],
   mutants: MUTANTS,
 };
 
 const isUsed = ({ modules }: Scenario): boolean => choicesOf(modules).some(({ name }) => name === rent.name);
+
+function* renewOther({ actors: [payer, { account }] }: ScriptContext): Script {
+  yield send(payer, slotsOf(rent, "renew", { account, asset: FEE_ASSET }));
+}

@@ -1,4 +1,5 @@
-/** CS12: a model in which nothing is ever evicted, and the invariants of cold storage. The model adds up the transfers that receipts report, and
+/** CS12: a model in which nothing is ever evicted, and the invariants of cold storage. The model adds up the transfers that receipts report and
+ *  the dividends that events report, and
  *  an owner's hot and cold money must equal that. It leaves out an id's fee account once the id has sent, since that pays fees, rent and
  *  deposits, and all accounts of an id that takes part in other operations. */
 
@@ -9,6 +10,7 @@ import { isLongKind, operationRunsOf } from "../../../types/modules/long_operati
 import { ACCOUNT_KEY, type AccountKey, COLD_ACCOUNT, type ProvenLeaf } from "../../../types/rent/leaf.ts";
 import { decodeContent } from "../../../types/sealing/envelope.ts";
 import { OPERATION_KINDS, type Operation, signedTransactionCodec } from "../../../types/transactions/transaction.ts";
+import { eventsOf } from "../../settlement/sim/follower.ts";
 import { rent } from "../api.ts";
 import { ask, leavesOf } from "./slots.ts";
 
@@ -48,6 +50,11 @@ export class RentModel {
       const slots = operationsOf(transaction, block.opened[position]);
       const error = this.#apply(transaction.sender as AccountId, slots, codes.get(transaction.hash) ?? []);
       if (error !== undefined) return error;
+    }
+    for (const event of eventsOf(result.moduleEvents)) {
+      if (event.name === "dividendPaid") this.#add({ account: event.account, asset: event.payAsset }, event.amount);
+      // X116: the account is cold, so the payment waits as a debt.
+      if (event.name === "owing") this.#add(event, -event.amount);
     }
     const owners = [...this.#touched].filter((id) => this.#owners.has(id));
     for (const id of owners) {

@@ -3,7 +3,8 @@
 
 import { hashPair } from "../../../crypto/hashes.ts";
 import { PAGE_LEAVES } from "../../../ledger/tables/archive.ts";
-import type { WorkloadKeys } from "../../../simulator/modules/declared.ts";
+import { newestLedgerOf } from "../../../simulator/combined/script.ts";
+import { isCombined, type WorkloadKeys } from "../../../simulator/modules/declared.ts";
 import type { Scenario } from "../../../simulator/scenario/manifest.ts";
 import { createStream } from "../../../simulator/trace/streams.ts";
 import { type Actor, actorOf, FEE_ASSET, FUNDS, feeOf, SECOND_ASSET } from "../../../simulator/workload/genesis.ts";
@@ -15,7 +16,7 @@ import { type AccountId, Height } from "../../../types/ids.ts";
 import { LEAF, type ProvenLeaf, SEGMENT_DEPTH, SEGMENT_LEAVES_MAX } from "../../../types/rent/leaf.ts";
 import type { Operation } from "../../../types/transactions/transaction.ts";
 import { namesModule } from "../../oracles/sim/reporters.ts";
-import { evict, revive } from "./slots.ts";
+import { evict, leavesOf, revive } from "./slots.ts";
 import { createTurnover } from "./turnover.ts";
 
 const ASSETS = [FEE_ASSET, SECOND_ASSET];
@@ -86,9 +87,10 @@ export function startSleepers(context: TrafficContext): ModuleTraffic {
   function evictNext(position: number, atUs: number): void {
     const owners = segments[evicted];
     if (owners === undefined || atUs >= endsAtUs()) return;
-    const leaves = segmentOf(owners, position);
-    send(keeper, evict(leaves), atUs, ([code], doneUs) => {
+    const listed = segmentOf(owners, position);
+    send(keeper, evict(listed), atUs, ([code], doneUs) => {
       if (code !== 0) return evictNext(position, doneUs + PAUSE_US);
+      const leaves = readLeaves(context, owners) ?? listed;
       const isEarly = evicted++ === crowd.length;
       evictNext(position + leaves.length, doneUs + PAUSE_US);
       const revivalUs = Math.max(doneUs + PAUSE_US, isEarly ? 0 : 1_000 * Math.floor(REVIVAL_SHARE * scenario.phases.faultsMs));
@@ -108,6 +110,12 @@ export function startSleepers(context: TrafficContext): ModuleTraffic {
       ...[...cold].slice(0, NAMED_MAX).map(({ segment, index }) => `revival of leaf ${index} of segment ${segment}`),
     ],
   };
+}
+
+/** CM1: dividends change the sleepers' balances and keep some accounts hot, so a node is asked. */
+function readLeaves(context: TrafficContext, owners: readonly AccountId[]): readonly ProvenLeaf[] | undefined {
+  const ledger = isCombined(context.scenario) ? newestLedgerOf(context) : undefined;
+  return ledger && owners.flatMap((account) => leavesOf(ledger, account));
 }
 
 const batchesOf = <T>(items: readonly T[], size: number): readonly (readonly T[])[] =>

@@ -7,6 +7,7 @@ import { rollups } from "../api.ts";
 import { RollupFollower } from "./follower.ts";
 import { MUTANTS } from "./mutants.ts";
 import { castOf } from "./parties.ts";
+import { collectDebt } from "./scripts.ts";
 import { PARAMETERS, startRollupTraffic } from "./traffic.ts";
 
 export const sim: ModuleSim = {
@@ -16,5 +17,6 @@ export const sim: ModuleSim = {
   startTraffic: (context) =>
     context.nodes && namesModule(context.scenario, rollups.name) ? startRollupTraffic(context, context.nodes) : undefined,
   createFollower: (context) => new RollupFollower(context, SECOND_ASSET),
+  scripts: (context) => [collectDebt(context)],
   mutants: MUTANTS,
 };

@@ -103,8 +103,14 @@ function registerOf(
   const accounts = new Map(Array.from(owners, (account) => [account, account === issuer ? 0n : postedOf(ledger, account, asset)]));
   const escrow = escrowOf(from.model, from.owed);
   for (const each of escrow) if (each.asset === asset) accounts.set(each.account, (accounts.get(each.account) ?? 0n) + each.amount);
-  return { supply: -postedOf(ledger, issuer, asset), accounts, holdings, payGrain: grainOf(payAsset) };
+  // X119: nothing is paid for what the kernel and modules hold, such as the cash of margin accounts.
+  for (const owner of owners) if (isReserved(owner)) accounts.delete(owner);
+  const owned = holdings.filter(({ owner }) => !isReserved(owner));
+  return { supply: -postedOf(ledger, issuer, asset), accounts, holdings: owned, payGrain: grainOf(payAsset) };
 }
+
+/** The ids of the kernel and of modules begin with the text "sealstone ". */
+const isReserved = (account: string): boolean => account.startsWith("7365616c73746f6e6520");
 
 function entriesOf<Entry>(table: TableReader): readonly Entry[] {
   const entries: Entry[] = [];

@@ -6,6 +6,7 @@ import { namesModule } from "../../oracles/sim/reporters.ts";
 import { settlement } from "../api.ts";
 import { createFollower } from "./follower.ts";
 import { MUTANTS } from "./mutants.ts";
+import { collectDebt } from "./scripts.ts";
 import { dealersOf, PARAMETERS, startSettlementTraffic } from "./traffic.ts";
 
 export const sim: ModuleSim = {
@@ -14,5 +15,6 @@ export const sim: ModuleSim = {
   genesis: (keys) => (namesModule(keys.scenario, settlement.name) ? { spenders: dealersOf(keys) } : undefined),
   startTraffic: (context) => (namesModule(context.scenario, settlement.name) ? startSettlementTraffic(context) : undefined),
   createFollower: ({ ledger }) => createFollower({ ledger, feeAsset: FEE_ASSET }),
+  scripts: (context) => [collectDebt(context)],
   mutants: MUTANTS,
 };

@@ -1,7 +1,8 @@
 /** Offers and dividends on a simulated chain, also on real processes. Two dealers make, accept and decline offers, some too late or on
  *  other terms. The issuer of the second asset pays one dividend after another, while the markets' traders move its holdings. */
 
-import type { WorkloadKeys } from "../../../simulator/modules/declared.ts";
+import { newestLedgerOf, rowsOf } from "../../../simulator/combined/script.ts";
+import { isCombined, type WorkloadKeys } from "../../../simulator/modules/declared.ts";
 import { createStream } from "../../../simulator/trace/streams.ts";
 import { type Actor, actorOf, createCast, FEE_ASSET, SECOND_ASSET } from "../../../simulator/workload/genesis.ts";
 import type { ModuleTraffic, TrafficContext } from "../../../simulator/workload/module_traffic.ts";
@@ -58,7 +59,7 @@ export function startSettlementTraffic(context: TrafficContext): ModuleTraffic {
     send(maker, afterUs, offer, (isOk, atUs) => {
       deal(atUs);
       if (!isOk) return;
-      const key = { offer: ++offered };
+      const key = { offer: findOffer(context, legs.giveAmount) ?? ++offered };
       const accept = slotsOf(settlement, "accept", { ...key, ...legs, wantAmount: legs.wantAmount - BigInt(stream.chance(0.1)) });
       const answer = stream.chance(0.8) ? accept : slotsOf(settlement, "decline", key);
       send(
@@ -84,4 +85,10 @@ export function startSettlementTraffic(context: TrafficContext): ModuleTraffic {
       if (timeMs !== undefined && timeMs > last.timeMs) last = { timeMs, atUs: fact.atUs };
     },
   };
+}
+
+/** CM1: other clients make offers too, so a node is asked for the number. */
+function findOffer(context: TrafficContext, giveAmount: bigint): number | undefined {
+  const ledger = isCombined(context.scenario) ? newestLedgerOf(context) : undefined;
+  return ledger && (rowsOf(ledger, settlement.name, "offers").find((row) => row.giveAmount === giveAmount)?.offer as number | undefined);
 }

@@ -10,12 +10,12 @@ import { compose } from "../../../simulator/workload/traffic.ts";
 import { Height } from "../../../types/ids.ts";
 import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";
 import type { Operation } from "../../../types/transactions/transaction.ts";
+import { tradedMarketsOf } from "../../markets/sim/traffic.ts";
 import { slotsOf } from "../../oracles/sim/slots.ts";
 import { shards } from "../api.ts";
 import { drawTransaction } from "./operations.ts";
 
 const SHARD_COUNT = 3;
-const MARKETS = [1, 2];
 const ASSETS = [FEE_ASSET, SECOND_ASSET];
 /** Above the numbers of all other clients. */
 const FIRST_CLIENT = 18_000;
@@ -44,6 +44,7 @@ export function startShardsTraffic(context: TrafficContext): ModuleTraffic {
   const stream = createStream(scenario.seed, "shards");
   const actors = actorsOf(context);
   const [planner, ...traders] = actors;
+  const markets = tradedMarketsOf(scenario);
   const last = { height: 0, timeMs: 1 };
 
   function send(actor: Actor, afterUs: number, draw: () => readonly Operation[], then: (isOk: boolean, atUs: number) => void): void {
@@ -73,7 +74,7 @@ export function startShardsTraffic(context: TrafficContext): ModuleTraffic {
     send(actor, afterUs, draw, (_, atUs) => repeat(actor, atUs, draw));
   }
 
-  const drawTrades = () => drawTransaction({ stream, markets: MARKETS, assets: ASSETS, shardCount: SHARD_COUNT, ...last });
+  const drawTrades = () => drawTransaction({ stream, markets, assets: ASSETS, shardCount: SHARD_COUNT, ...last });
 
   /** Deposits fail until the venue has admitted the assets. */
   function open(trader: Actor, afterUs: number): void {
@@ -90,7 +91,7 @@ export function startShardsTraffic(context: TrafficContext): ModuleTraffic {
 
   if (scenario.markets !== undefined) {
     for (const trader of traders) open(trader, 0);
-    repeat(planner, 0, () => slotsOf(shards, "move", { market: stream.pick(MARKETS), to: stream.below(SHARD_COUNT) }));
+    repeat(planner, 0, () => slotsOf(shards, "move", { market: stream.pick(markets), to: stream.below(SHARD_COUNT) }));
   }
   return {
     observe(fact) {

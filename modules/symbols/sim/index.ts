@@ -1,12 +1,20 @@
 /** The symbols' part of the simulator: parameters with which the module activates, and planted bugs. The auditor runs the handlers on its
  *  own model of the kernel; an independent model of the rules is in the module's test. */
 
+import { type Script, type ScriptContext, scriptActorsOf, send } from "../../../simulator/combined/script.ts";
 import type { ModuleSim } from "../../../simulator/module_sim.ts";
+import { isCombined } from "../../../simulator/modules/declared.ts";
+import { SECOND_ASSET } from "../../../simulator/workload/genesis.ts";
+import { slotsOf } from "../../oracles/sim/slots.ts";
+import { symbols } from "../api.ts";
 
 const COMMON = { class: "symbols", file: "modules/symbols/state/index.ts", test: "modules/symbols/test/symbols.test.ts" } as const;
 
 export const sim: ModuleSim = {
   parameters: { registrar: "1".repeat(64), assets: "1=USD" },
+  parametersOf: (keys) =>
+    isCombined(keys.scenario) ? { registrar: scriptActorsOf(keys, symbols.name)[0].account, assets: "1=USD" } : undefined,
+  scripts: (context) => [nameAsset(context)],
   mutants: [
     {
       ...COMMON,
@@ -26,3 +34,7 @@ export const sim: ModuleSim = {
     },
   ],
 };
+
+function* nameAsset({ actors: [registrar] }: ScriptContext): Script {
+  yield send(registrar, slotsOf(symbols, "nameAsset", { asset: SECOND_ASSET, symbol: "GOLD" }));
+}

@@ -6,6 +6,7 @@ import { peopleOf } from "../../venue/sim/index.ts";
 import { validity } from "../api.ts";
 import { createFollower } from "./follower.ts";
 import { MUTANTS } from "./mutants.ts";
+import { createAndRetire } from "./scripts.ts";
 import { verifyToken } from "./tokens.ts";
 import { actorsOf, PARAMETERS, PrivateTraffic } from "./traffic.ts";
 
@@ -20,5 +21,6 @@ export const sim: ModuleSim = {
     return undefined;
   },
   createFollower,
+  scripts: (context) => [createAndRetire(context)],
   mutants: MUTANTS,
 };

@@ -1,10 +1,10 @@
 /** The venue's part of the simulator: keys that announce and approve, a guardian, a model with invariants, and planted bugs. */
 
 import type { ModuleSim } from "../../../simulator/module_sim.ts";
-import { choicesOf, type WorkloadKeys } from "../../../simulator/modules/declared.ts";
+import { choicesOf, isCombined } from "../../../simulator/modules/declared.ts";
 import type { Scenario } from "../../../simulator/scenario/manifest.ts";
 import { createStream } from "../../../simulator/trace/streams.ts";
-import { type Actor, actorOf } from "../../../simulator/workload/genesis.ts";
+import type { Actor } from "../../../simulator/workload/genesis.ts";
 import type { ModuleTraffic, TrafficContext } from "../../../simulator/workload/module_traffic.ts";
 import type { Outcome } from "../../../simulator/workload/simulated_client.ts";
 import { compose } from "../../../simulator/workload/traffic.ts";
@@ -13,7 +13,11 @@ import { decodeLongOperation } from "../../../types/modules/long_operation.ts";
 import { venue } from "../api.ts";
 import { createFollower } from "./follower.ts";
 import { MUTANTS } from "./mutants.ts";
-import { createStepDrawer, firstSignersOf, PEOPLE } from "./random_steps.ts";
+import { actsAtOnce, peopleOf } from "./people.ts";
+import { createStepDrawer, firstSignersOf } from "./random_steps.ts";
+import { scripts } from "./scripts.ts";
+
+export { peopleOf };
 
 const DELAY_MS = 1_500;
 /** Above the numbers of all other clients. */
@@ -25,12 +29,12 @@ export const sim: ModuleSim = {
   directory: import.meta.dirname,
   parametersOf(keys) {
     const signers = firstSignersOf(peopleOf(keys).map(({ account }) => account));
-    // The first key opens a scenario's bridge alone and at once.
-    return keys.scenario.bridge === undefined ? { ...signers, delayMs: DELAY_MS } : { ...signers, threshold: 1, delayMs: 0 };
+    return actsAtOnce(keys) ? { ...signers, threshold: 1, delayMs: 0 } : { ...signers, delayMs: DELAY_MS };
   },
-  genesis: (keys) => (isSubject(keys.scenario) ? { feePayers: peopleOf(keys) } : undefined),
+  genesis: (keys) => (isSubject(keys.scenario) || isCombined(keys.scenario) ? { feePayers: peopleOf(keys) } : undefined),
   startTraffic: (context) => (isSubject(context.scenario) ? startPeople(context) : undefined),
   createFollower,
+  scripts,
   mutants: MUTANTS,
 };
 
@@ -38,11 +42,6 @@ export const sim: ModuleSim = {
 function isSubject({ modules }: Scenario): boolean {
   const names = choicesOf(modules).map(({ name }) => name);
   return names.length > 0 && names.every((name) => name === venue.name);
-}
-
-export function peopleOf({ scenario, ed25519 }: WorkloadKeys): readonly Actor[] {
-  const stream = createStream(scenario.seed, "venue's keys");
-  return Array.from({ length: PEOPLE }, () => actorOf(ed25519, stream.bytes(32)));
 }
 
 /** One transaction at a time, so that the successful announcements give the last number. */

@@ -9,7 +9,7 @@ import { venue } from "../api.ts";
 
 /** Three keys, the guardian, and an account that is a key only after some changes of the signers. */
 export const PEOPLE = 5;
-const GUARDIAN = 3;
+export const GUARDIAN = 3;
 
 export interface Step {
   /** The sender's position among the accounts. */

@@ -1,0 +1,22 @@
+/** CM6: an owner names a second key, which then uses each of its rights. */
+
+import { type Script, type ScriptContext, send } from "../../../simulator/combined/script.ts";
+import { SECOND_ASSET } from "../../../simulator/workload/genesis.ts";
+import { encodeDailyLimits } from "../../../types/guards/limits.ts";
+import { opening } from "../../margin/sim/traffic.ts";
+import { slotsOf } from "../../oracles/sim/slots.ts";
+import { guards } from "../api.ts";
+
+const asset = SECOND_ASSET;
+
+export function* useSecondKey({ actors: [owner, key] }: ScriptContext): Script {
+  const id = { owner: owner.account, subaccount: 0 };
+  const daily = encodeDailyLimits([{ asset, grains: 100 }]);
+  const protect = slotsOf(guards, "protect", { secondKey: key.account, safeAccount: key.account, daily });
+  yield send(owner, opening(0, 1_000), protect);
+  yield send(owner, protect, slotsOf(guards, "strikeChange", id));
+  yield send(key, slotsOf(guards, "pause", { ...id, reason: "stolen" }));
+  yield send(key, slotsOf(guards, "lift", { ...id, asset, grains: 500 }));
+  yield send(key, slotsOf(guards, "rescue", { ...id, asset, grains: 500 }));
+  yield send(key, slotsOf(guards, "resume", id));
+}

@@ -1,0 +1,82 @@
+/** CM6: the life of a margin account, and that of a contract on a feed of its own. */
+
+import type { Ledger } from "../../../ledger/ledger.ts";
+import { rowsOf, type Script, type ScriptContext, send, waitFor } from "../../../simulator/combined/script.ts";
+import { type Actor, SECOND_ASSET } from "../../../simulator/workload/genesis.ts";
+import { DEFAULT_CONTRACT_FEES } from "../../../types/margin/contracts.ts";
+import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";
+import { encodePrices } from "../../../types/oracles/feeds.ts";
+import { announcementOf } from "../../../types/venue/announcement.ts";
+import { oracles } from "../../oracles/api.ts";
+import { reportersOf } from "../../oracles/sim/reporters.ts";
+import { SCRIPTED_FEED } from "../../oracles/sim/scripts.ts";
+import { slotsOf } from "../../oracles/sim/slots.ts";
+import { venue } from "../../venue/api.ts";
+import { guardianOf } from "../../venue/sim/people.ts";
+import { asVenue } from "../../venue/sim/scripts.ts";
+import { margin } from "../api.ts";
+import { FIRST_MARK, opening, UNIT } from "./traffic.ts";
+
+const asset = SECOND_ASSET;
+
+export const scripts = (context: ScriptContext): readonly Script[] => [
+  useAccounts(context),
+  listAndSettle(context),
+  ...reportersOf(context).map((reporter) => report(context, reporter)),
+];
+
+const feedOf = (ledger: Ledger): number | undefined =>
+  rowsOf(ledger, oracles.name, "terms").find(({ symbol }) => symbol === SCRIPTED_FEED)?.feed as number | undefined;
+
+export const contractOf = (ledger: Ledger, feed: unknown): number | undefined =>
+  rowsOf(ledger, margin.name, "listings").find((row) => row.feed === feed)?.market as number | undefined;
+
+function* useAccounts({ actors: [owner] }: ScriptContext): Script {
+  const grains = 1_000 * UNIT;
+  const market = yield* waitFor((ledger) => contractOf(ledger, 1));
+  yield send(owner, opening(0, 1_000), opening(1, 1_000), encodeMarketOperation({ type: "subaccountOpen", subaccount: 2 }));
+  yield send(owner, slotsOf(margin, "move", { subaccount: 1, to: 0, grains }), slotsOf(margin, "closeAccount", { subaccount: 1 }));
+  yield send(owner, slotsOf(margin, "setMode", { subaccount: 0, mode: "isolated" }));
+  yield send(owner, slotsOf(margin, "setTopUp", { subaccount: 0, source: 2, grains }));
+  const named = { subaccount: 0, market, id: 1 };
+  const prices = { triggerPrice: FIRST_MARK / 2, limit: FIRST_MARK / 2 };
+  yield send(owner, slotsOf(margin, "placeTrigger", { ...named, ...prices, side: "sell", kind: "stop", isReduceOnly: false, size: 5 }));
+  yield send(owner, slotsOf(margin, "cancelTrigger", named));
+  yield send(owner, slotsOf(margin, "collectFees", { asset }));
+}
+
+function* listAndSettle(context: ScriptContext): Script {
+  const feed = yield* waitFor(feedOf);
+  const terms = { initialPpm: 100_000, capUnits: 1_000_000, ...DEFAULT_CONTRACT_FEES };
+  const listing = { feed, asset, lot: 1, sizeDecimals: 0, tick: 100 };
+  yield* asVenue(context, announcementOf(margin, "openContract", { ...listing, ...terms }));
+  const market = yield* waitFor((ledger) => contractOf(ledger, feed));
+  yield* asVenue(context, announcementOf(margin, "setTerms", { market, ...terms, initialPpm: 200_000 }));
+  yield* buyFromFund(context, market);
+  yield send(guardianOf(context), slotsOf(margin, "lowerCap", { market, capUnits: 1_000 }), slotsOf(venue, "halt", { market }));
+  yield* asVenue(context, announcementOf(margin, "settleContract", { market }));
+}
+
+/** X45: the price jumps below what a long position can bear, and the fund finds no bid for it. */
+function* buyFromFund(context: ScriptContext, market: number): Script {
+  const [long, short] = context.actors;
+  const order = { type: "place", subaccount: 3, market, price: FIRST_MARK, size: 40, tillMs: 0, id: 1 } as const;
+  yield send(short, opening(3, 100_000), slotsOf(margin, "giveToFund", { market, grains: 100_000 * UNIT }));
+  yield send(long, opening(3, 1_000));
+  yield send(short, encodeMarketOperation({ ...order, side: "sell", mode: "limit" }));
+  yield send(long, encodeMarketOperation({ ...order, side: "buy", mode: "limit" }));
+  yield send(short, slotsOf(margin, "takeFromFund", { subaccount: 3, market, size: 40 }));
+}
+
+/** Halves the price as soon as there is a position. */
+function* report({ ledger, actors: [long] }: ScriptContext, reporter: Actor): Script {
+  const feed = yield* waitFor(feedOf);
+  const reportOf = (mark: number) =>
+    slotsOf(oracles, "report", { timeMs: ledger().query("timeMs"), prices: encodePrices([{ feed, price: 100 * mark }]) });
+  const isLong = (): boolean => rowsOf(ledger(), margin.name, "positions").some((row) => row.owner === long.account && row.long !== 0);
+  for (let hasJumped = false; ; hasJumped ||= isLong()) {
+    const sentMs = ledger().query("timeMs");
+    yield send(reporter, reportOf(hasJumped ? FIRST_MARK / 2 : FIRST_MARK));
+    yield* waitFor((each) => each.query("timeMs") > sentMs + 2_000 || (!hasJumped && isLong()));
+  }
+}

@@ -1,0 +1,78 @@
+/** CM6: the venue's scripts, and the steps by which those of other modules act as the venue. */
+
+import type { Ledger } from "../../../ledger/ledger.ts";
+import { rowsOf, type Script, type ScriptContext, send, waitFor } from "../../../simulator/combined/script.ts";
+import { type Actor, FEE_ASSET } from "../../../simulator/workload/genesis.ts";
+import { operation } from "../../../simulator/workload/traffic.ts";
+import { bytesEqual } from "../../../types/bytes.ts";
+import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";
+import type { MarketsReader } from "../../../types/markets/markets.ts";
+import { encodeLongOperation } from "../../../types/modules/long_operation.ts";
+import { type Announced, announcementOf, venueAnnouncementOf, venueOperationOf } from "../../../types/venue/announcement.ts";
+import { slotsOf } from "../../oracles/sim/slots.ts";
+import { venue } from "../api.ts";
+import { actsAtOnce, guardianOf, peopleOf } from "./people.ts";
+import { firstSignersOf } from "./random_steps.ts";
+
+/** No other client uses this number. */
+const asset = 70_002;
+
+export const scripts = (context: ScriptContext): readonly Script[] => [
+  haltMarket(context),
+  actsAtOnce(context) ? keepSigners(context) : withdrawAnnouncement(context),
+];
+
+/** Ends when the operation has run. After a delay it may have failed. */
+export function* asVenue(context: ScriptContext, announced: Announced): Script {
+  if (actsAtOnce(context)) {
+    const slot = venueOperationOf(announced);
+    return yield send(peopleOf(context)[0] as Actor, slot === undefined ? encodeLongOperation(announced) : encodeMarketOperation(slot));
+  }
+  yield* approve(context, announced);
+  yield* waitFor((ledger) => numberOf(ledger, announced) === undefined);
+}
+
+function numberOf(ledger: Ledger, { module, operation, payload }: Announced): number | undefined {
+  return rowsOf(ledger, venue.name, "announcements").find(
+    (row) => row.module === module && row.operation === operation && bytesEqual(row.payload as Uint8Array, payload),
+  )?.announcement as number | undefined;
+}
+
+function* announce(key: Actor, announced: Announced): Script<{ readonly announcement: number }> {
+  yield send(key, slotsOf(venue, "announce", announced));
+  return { announcement: yield* waitFor((ledger) => numberOf(ledger, announced)) };
+}
+
+/** The second key announces, since the first has announcements of its own, and their number is limited (X86). */
+function* approve(context: ScriptContext, announced: Announced): Script<{ readonly announcement: number }> {
+  const [first, second] = peopleOf(context) as [Actor, Actor];
+  const key = yield* announce(second, announced);
+  yield send(first, slotsOf(venue, "approve", key));
+  return key;
+}
+
+/** In a market of its own, so that no other client is disturbed. */
+function* haltMarket(context: ScriptContext): Script {
+  yield send(context.actors[0], operation("registerAsset", { asset }));
+  yield* asVenue(context, venueAnnouncementOf({ type: "assetAdmit", asset, grainDigits: 0, unit: 0 }));
+  yield* asVenue(context, venueAnnouncementOf({ type: "marketOpen", market: 0, base: asset, quote: FEE_ASSET, lot: 1, tickValue: 1 }));
+  const { market } = yield* waitFor((ledger) => (ledger.service("markets") as MarketsReader).markets().find(({ base }) => base === asset));
+  yield send(guardianOf(context), slotsOf(venue, "halt", { market }));
+  const reopening = venueAnnouncementOf({ type: "marketSet", market, state: "open" });
+  if (actsAtOnce(context)) return yield* asVenue(context, reopening);
+  yield send(guardianOf(context), slotsOf(venue, "reopen", yield* approve(context, reopening)));
+}
+
+const signersOf = (context: ScriptContext) => firstSignersOf(peopleOf(context).map(({ account }) => account));
+
+function* withdrawAnnouncement(context: ScriptContext): Script {
+  const key = peopleOf(context)[2] as Actor;
+  yield send(key, slotsOf(venue, "strike", yield* announce(key, announcementOf(venue, "setSigners", signersOf(context)))));
+}
+
+/** It drops all announcements, so it waits until those of the beginning have run. */
+function* keepSigners(context: ScriptContext): Script {
+  const startMs = context.ledger().query("timeMs");
+  yield* waitFor((ledger) => ledger.query("timeMs") > startMs + 4_000);
+  yield* asVenue(context, announcementOf(venue, "setSigners", { ...signersOf(context), threshold: 1 }));
+}

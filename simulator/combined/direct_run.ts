@@ -1,0 +1,157 @@
+/** CM2 One chain without consensus: a single ledger executes whatever the clients send, under the modules' models and invariants. It stands in
+ *  for a cluster in run.ts, and gives the clients the facts of a healthy one. The scenario's faults and Byzantine validators are ignored. */
+
+import { hashHeader, hashTransaction } from "../../crypto/hashes.ts";
+import type { Refusal } from "../../types/application.ts";
+import type { BlockHeader } from "../../types/blocks/block.ts";
+import type { AccountId, TransactionHash } from "../../types/ids.ts";
+import type { World } from "../cluster/world.ts";
+import type { ClusterResult, ClusterRunOptions, Goal } from "../cluster_run.ts";
+import type { Fact } from "../trace/facts.ts";
+import { createStream, type Stream } from "../trace/streams.ts";
+import { followsKeygen } from "../workload/auditor_options.ts";
+import { readEnvelope } from "../workload/envelope_bytes.ts";
+import { changeOf } from "../workload/key_change.ts";
+import type { AuditedBlock, AuditedGroup, AuditedTransaction, Prediction } from "../workload/prediction.ts";
+import { ReplayPredictor } from "../workload/replay_predictor.ts";
+import { createSealedTruths } from "../workload/sealed_truths.ts";
+import { createSearchers, type Searchers } from "../workload/searchers.ts";
+import { simulatedNodesOf } from "../workload/simulated_nodes.ts";
+import { readTransaction } from "../workload/transaction_bytes.ts";
+import { createWorkload, type Workload } from "../workload/workload.ts";
+import { IdealValidators } from "./ideal_validators.ts";
+
+const NOT_SEALED: Refusal = { code: "badSeal", canRetry: false, advice: "Seal it to the chain's key." };
+
+export class DirectRun {
+  readonly #world: World;
+  readonly #options: ClusterRunOptions;
+  readonly #stream: Stream;
+  readonly #truths = createSealedTruths();
+  readonly #workload: Workload;
+  readonly #searchers: Searchers;
+  readonly #predictor: ReplayPredictor;
+  readonly #validators: IdealValidators;
+  #facts = 0;
+
+  constructor(world: World, options: ClusterRunOptions) {
+    const { scenario, chainId, ed25519, genesis, checked: cluster } = world;
+    const { modules, tally } = options;
+    this.#world = world;
+    this.#options = options;
+    this.#stream = createStream(scenario.seed, "direct run");
+    this.#workload = createWorkload({
+      scenario,
+      chainId,
+      ed25519,
+      modules,
+      stream: createStream(scenario.seed, "workload"),
+      sealing: { suite: world.suite, liar: world.liar, truths: this.#truths },
+      keyChangeOf: changeOf.bind(undefined, world),
+      nodes: simulatedNodesOf(world, () => this.#predictor.ledger),
+    });
+    this.#searchers = createSearchers({ scenario, chainId, ed25519, modules });
+    const keygen = followsKeygen(scenario, modules) ? world.createKeygen(undefined) : undefined;
+    this.#predictor = new ReplayPredictor(genesis, modules, { scenario, cluster, keygen, tally });
+    this.#validators = new IdealValidators(world, this.#predictor.ledger);
+  }
+
+  begin(): void {
+    const { proposeDelayMs } = this.#world.scenario.protocol;
+    this.#options.scheduler.after(1_000 * this.#stream.between(1, 2 * proposeDelayMs), () => {
+      this.#makeBlock();
+      this.begin();
+    });
+  }
+
+  healCore(): undefined {
+    return undefined;
+  }
+
+  healAll(): Goal {
+    const workload = this.#workload;
+    return {
+      forMs: this.#world.scenario.phases.settleMsMax,
+      isReached: () => workload.isSettled && workload.outstanding.length === 0,
+      fail: (forMs) => {
+        const owed = workload.outstanding.map((each) => ` Still due: ${each}.`).join("");
+        const detail = `After ${forMs} ms, ${workload.openCount} transactions have no outcome.${owed}`;
+        this.#options.report({ invariant: "progress", kind: "liveness", atUs: this.#nowUs, validators: [], detail }, undefined);
+      },
+    };
+  }
+
+  /** The state root stands for the trace. */
+  finish(): ClusterResult {
+    const { root, height } = this.#predictor.ledger;
+    return { traceHash: root.slice(0, 32), facts: this.#facts, finalHeight: height, coverage: new Map() };
+  }
+
+  get #nowUs(): number {
+    return this.#options.scheduler.nowUs;
+  }
+
+  #emit(fact: Fact): void {
+    this.#facts++;
+    this.#workload.observe(fact);
+  }
+
+  #makeBlock(): void {
+    const validators = this.#validators;
+    const submitted = this.#admitDue();
+    const own = validators.dueTransactions().map((bytes) => ({ hash: hashTransaction(bytes), bytes, payload: undefined }));
+    const transactions = [...submitted.filter(({ sealed }) => sealed), ...own, ...submitted.filter(({ sealed }) => !sealed)];
+    const header = validators.propose(this.#nowUs);
+    const block = { header, blockHash: hashHeader(header), transactions, ...this.#bundleOf(header) };
+    const facts = validators.finalize(header, this.#nowUs);
+    const prediction = this.#predictor.execute(block);
+    if (prediction.error !== undefined) {
+      const violation = { invariant: "conservation", kind: "safety", atUs: this.#nowUs, validators: [], detail: prediction.error } as const;
+      this.#options.report(violation, undefined);
+    }
+    for (const fact of facts({ stateRoot: this.#predictor.ledger.root, ...receiptsOf(block, prediction) })) this.#emit(fact);
+  }
+
+  /** Answers the clients as a pool does that is empty after each block. */
+  #admitDue(): readonly AuditedTransaction[] {
+    const { ledger } = this.#predictor;
+    const admitted = new Map<TransactionHash, AuditedTransaction>();
+    for (const { client, validator, bytes } of this.#workload.due(this.#nowUs)) {
+      const [hash, parsed, envelope] = [hashTransaction(bytes), ledger.parse(bytes), readEnvelope(bytes)];
+      const truth = this.#truths.of(hash);
+      const sealed = envelope && truth?.type === "content" ? { envelope, content: truth.content } : undefined;
+      const checked = parsed.ok ? ledger.check(parsed.transaction) : parsed;
+      const refusal = checked.ok ? (envelope && !sealed ? NOT_SEALED : undefined) : checked.refusal;
+      if (refusal === undefined) admitted.set(hash, { hash, bytes, payload: undefined, sealed });
+      this.#emit({ type: "answered", atUs: this.#nowUs, validator, client, hash, refusal });
+    }
+    return [...admitted.values()];
+  }
+
+  /** The first builder gets the block for nothing whenever a searcher has a group, and takes also those that fail. */
+  #bundleOf({ height, proposer }: BlockHeader): Pick<AuditedBlock, "built" | "bundle"> {
+    const { storeKeys, scenario } = this.#world;
+    const searches = this.#searchers.due(this.#nowUs, height - 1);
+    const builder = storeKeys[scenario.weights.length] as AccountId;
+    if (searches.length === 0 || this.#predictor.ledger.query("bidder", builder) === undefined) return {};
+    const bundle = searches.map(
+      ({ transactions }): AuditedGroup => ({
+        hashes: transactions.map(hashTransaction),
+        payloads: transactions.flatMap((bytes) => readTransaction(bytes)?.payload ?? []),
+      }),
+    );
+    return { built: { builder, value: 0n, proposer: storeKeys[proposer] as AccountId, failed: false }, bundle };
+  }
+}
+
+function receiptsOf({ transactions, bundle = [] }: AuditedBlock, { receipts, groups }: Prediction) {
+  const named = (hashes: readonly TransactionHash[], all: Prediction["receipts"] = []) =>
+    all.map((receipt, at) => ({ ...receipt, hash: hashes[at] as TransactionHash }));
+  return {
+    receipts: named(
+      transactions.map(({ hash }) => hash),
+      receipts,
+    ),
+    bundleReceipts: bundle.flatMap(({ hashes }, at) => named(hashes, groups[at])),
+  };
+}
