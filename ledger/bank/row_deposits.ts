@@ -2,6 +2,7 @@
  *  and everything else in that module's tables, so rollbacks, snapshots and successor chains need nothing of their own. */
 
 import { assert } from "../../types/assert.ts";
+import type { ModuleApi } from "../../types/modules/declaration.ts";
 import { MODULE_CODES } from "../../types/modules/result_codes.ts";
 import { DEPOSITS_PER_PAGE, REVISION_MODULES, revision } from "../../types/modules/revision.ts";
 import { type DepositTerms, depositTermsOf, doublingsOf, type Fullness } from "../../types/modules/rows.ts";
@@ -31,6 +32,11 @@ export interface Payment {
 }
 
 export const PENDINGS_TABLE: DepositTable = { module: 0, number: 2, recordsPerRow: 1 };
+
+/** A store keeps the declaration that it was made with, and a later version may give it another number. */
+export function depositTableOf({ id, tables }: ModuleApi, { api, layout }: EntryStore): DepositTable {
+  return { module: id, number: tables[api.name]?.number ?? api.number, recordsPerRow: layout.recordsPerEntry };
+}
 
 export interface DepositParts {
   readonly accounts: AccountStore;

@@ -1,9 +1,8 @@
 /** The deposits of one declared table: who pays them (RW6), and what becomes of them when a plan replaces the table (RW4). */
 
 import type { ModuleApi, Values } from "../../types/modules/declaration.ts";
-import { depositRowsMaxOf, type Fullness, rowsMaxOf } from "../../types/modules/rows.ts";
-import type { DepositTable, RowDeposits } from "../bank/row_deposits.ts";
-import { type TableSize, withDeposit } from "../tables/table_sizes.ts";
+import { depositRowsMaxOf, type Fullness } from "../../types/modules/rows.ts";
+import { type DepositTable, depositTableOf, type RowDeposits } from "../bank/row_deposits.ts";
 import type { EntryStore } from "./entry_store.ts";
 import type { Frame } from "./frame.ts";
 import { isModuleAccount } from "./module_bank.ts";
@@ -89,21 +88,6 @@ export function releaseReplaced(deposits: RowDeposits, { previous, next }: Reado
     const table = depositTableOf(previous.api, store);
     for (let slot = 1; slot < store.table.count; slot += table.recordsPerRow) deposits.release(table, positionOf(table, slot));
   }
-}
-
-export function declaredSizesOf(deposits: RowDeposits, { api, stores }: StoredModule): readonly TableSize[] {
-  return stores.map((store) => {
-    // A table with a single row is never too full.
-    const countMax = store.api.key.words === 0 ? store.layout.entriesMax : rowsMaxOf(api, store.api);
-    const takesDeposits = depositRowsMaxOf(api, store.api) !== undefined;
-    const deposit = takesDeposits ? deposits.priceOf(depositTableOf(api, store), { used: store.count, max: countMax }) : 0n;
-    return withDeposit({ table: `${api.name}.${store.api.name}`, count: store.count, countMax }, deposit);
-  });
-}
-
-/** A store keeps the declaration that it was made with, and a later version may give it another number. */
-function depositTableOf({ id, tables }: ModuleApi, { api, layout }: EntryStore): DepositTable {
-  return { module: id, number: tables[api.name]?.number ?? api.number, recordsPerRow: layout.recordsPerEntry };
 }
 
 const positionOf = ({ recordsPerRow }: DepositTable, slot: number): number => (slot - 1) / recordsPerRow;

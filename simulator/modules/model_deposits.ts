@@ -1,5 +1,6 @@
 /** Row deposits in the kernel's model, written from RW2 to RW4. The modules' own models need not know them: they run on its tables. */
 
+import type { Genesis } from "../../types/genesis.ts";
 import type { Values } from "../../types/modules/declaration.ts";
 import { MODULE_CODES } from "../../types/modules/result_codes.ts";
 import { DEPOSITS_PER_PAGE, revision } from "../../types/modules/revision.ts";
@@ -7,8 +8,8 @@ import type { Fullness } from "../../types/modules/rows.ts";
 import { moduleAccountOf } from "../../types/modules/table_layout.ts";
 import { OPERATION_CODES as OP } from "../../types/transactions/result_codes.ts";
 import { FEE_ACCOUNT } from "../../types/transactions/transaction.ts";
-import { isFunded, type ModelAccount } from "../workload/ledger_model_records.ts";
-import type { ModelContext, Transfer } from "../workload/module_model.ts";
+import { isFunded, type ModelAccount, type Parties } from "../workload/ledger_model_records.ts";
+import type { ModelStorage } from "../workload/ledger_model_storage.ts";
 import type { ModelTable } from "./model_table.ts";
 import { encodeChecked } from "./model_table_access.ts";
 
@@ -19,12 +20,15 @@ export interface ModelRow {
   readonly records: number;
 }
 
-export interface DepositsHost extends Pick<ModelContext, "genesis" | "storage" | "move"> {
+export interface DepositsHost {
+  readonly genesis: Genesis;
+  readonly storage: Pick<ModelStorage, "account" | "open">;
+  move(parties: Parties, amount: bigint): void;
   /** The module `revision`, while rows take deposits. */
   active(): { readonly parameters: Values; readonly tables: readonly ModelTable[] } | undefined;
   /** The id that has this nonce window. */
   idOf(sender: number): string;
-  onTransfer(transfer: Transfer): void;
+  onTransfer(transfer: { readonly payer: string; readonly payee: string; readonly asset: number; readonly amount: bigint }): void;
 }
 
 const RANGE = 2n ** 128n;

@@ -82,7 +82,6 @@ export class LedgerModel {
   timeMs: number;
   readonly #genesis: Genesis;
   readonly #chainId: string;
-  readonly #limits: ModelLimits;
   readonly #storage: ModelStorage;
   readonly #pendings: ModelPendings;
   #history: ModelHistory | undefined;
@@ -103,7 +102,6 @@ export class LedgerModel {
   constructor({ genesis, chainId, limits, modules, run, verifyEd25519 = run?.cluster.verifyEd25519 }: LedgerModelOptions) {
     this.#genesis = genesis;
     this.#chainId = chainId;
-    this.#limits = limits;
     this.timeMs = genesis.timeMs;
     const { parameters } = genesis;
     const onUndo = (undo: () => void): void => void this.#undo.push(undo);
@@ -120,6 +118,8 @@ export class LedgerModel {
       timeMs: () => this.timeMs,
       account: (id, asset) => this.account(id, asset),
       move: (parties, amount, column) => this.#move(parties, amount, column),
+      hasAsset: (asset) => this.#storage.hasAsset(asset),
+      attempt,
       deposits,
       onUndo,
     });
@@ -382,38 +382,7 @@ export class LedgerModel {
       });
     }
     if (usesReserved(operation)) failing.push(OP.reservedField);
-    if (operation.kind <= 4) return this.#transfer(payload, index, failing);
+    if (operation.kind <= 4) return this.#pendings.transferOrPend(payload, index, failing);
     return this.#pendings.postOrVoid(payload.sender, operation, failing);
-  }
-
-  #transfer(payload: Actions, index: number, failing: number[]): number[] {
-    const { kind, account, asset, amount, reference } = payload.operations[index] as Operation;
-    const payer = this.account(payload.sender, asset);
-    const payee = this.account(account, asset);
-    if (amount === 0n) failing.push(OP.amountZero);
-    if (!this.#storage.hasAsset(asset)) failing.push(OP.assetNotFound);
-    if (account === payload.sender) failing.push(OP.sameAccount);
-    if (payer === undefined) failing.push(OP.payerNotFound);
-    if (payee === undefined) failing.push(OP.payeeNotFound);
-    if (kind === 4 && BigInt(reference) + BigInt(this.timeMs) > BigInt(Number.MAX_SAFE_INTEGER)) failing.push(OP.timeToLiveTooLong);
-    if (payer !== undefined && !isFunded(payer, amount)) failing.push(OP.insufficientFunds);
-    if (payer !== undefined && payer.debitsPosted + payer.debitsPending + amount >= RANGE) failing.push(OP.debitsOverflow);
-    if (payee !== undefined && payee.creditsPosted + payee.creditsPending + amount >= RANGE) failing.push(OP.creditsOverflow);
-    const { pendings, resolved } = this.state;
-    if (kind === 4 && pendings.length >= this.#limits.pendingsMax && resolved.length === 0) failing.push(OP.pendingTableFull);
-    if (failing.length > 0 || payer === undefined || payee === undefined) return failing;
-    if (kind === 3) {
-      this.#move({ payer, payee }, amount, "posted");
-      return failing;
-    }
-    const expiresAt = reference === 0 ? 0 : this.timeMs + reference;
-    const parties = { payer: payload.sender, payee: account, payerSlot: payer.slot, payeeSlot: payee.slot, asset };
-    const fresh = { ...parties, nonce: payload.nonce, index, amount, posted: 0n, expiresAt, queued: 0 };
-    this.#attempt(() => {
-      this.#move({ payer, payee }, amount, "pending");
-      failing.push(...this.#pendings.add(fresh));
-      return failing.length === 0;
-    });
-    return failing;
   }
 }

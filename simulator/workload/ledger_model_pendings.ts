@@ -1,11 +1,20 @@
-/** Pending transfers in the ledger model: how they are stored, posted, voided and expired. Shares only result codes with `ledger/`. */
+/** Transfers in the ledger model, and how pending ones are stored, posted, voided and expired. Shares only result codes with `ledger/`. */
 
 import { MODULE_CODES } from "../../types/modules/result_codes.ts";
 import { OPERATION_CODES as OP } from "../../types/transactions/result_codes.ts";
 import type { Operation } from "../../types/transactions/transaction.ts";
 import type { ModelDeposits, ModelRow } from "../modules/model_deposits.ts";
-import type { ModelAccount, ModelLimits, ModelPending, ModelState, Parties } from "./ledger_model_records.ts";
+import {
+  type Actions,
+  isFunded,
+  type ModelAccount,
+  type ModelLimits,
+  type ModelPending,
+  type ModelState,
+  type Parties,
+} from "./ledger_model_records.ts";
 
+const RANGE = 2n ** 128n;
 const PENDING = 1;
 const POSTED = 2;
 const VOIDED = 3;
@@ -18,6 +27,8 @@ export interface PendingsContext {
   timeMs(): number;
   account(id: string, asset: number): ModelAccount | undefined;
   move(parties: Parties, amount: bigint, column: "posted" | "pending"): void;
+  hasAsset(asset: number): boolean;
+  attempt(act: () => boolean): void;
   deposits(): ModelDeposits;
   onUndo(undo: () => void): void;
 }
@@ -42,8 +53,41 @@ export class ModelPendings {
     for (const at of due.slice(0, this.#ledger.limits.expiriesPerBlockMax)) this.#resolve(at, EXPIRED, 0n);
   }
 
+  /** Returns all conditions that fail. If there are none, the operation has been executed. */
+  transferOrPend(payload: Actions, index: number, failing: number[]): number[] {
+    const { kind, account, asset, amount, reference } = payload.operations[index] as Operation;
+    const payer = this.#ledger.account(payload.sender, asset);
+    const payee = this.#ledger.account(account, asset);
+    if (amount === 0n) failing.push(OP.amountZero);
+    if (!this.#ledger.hasAsset(asset)) failing.push(OP.assetNotFound);
+    if (account === payload.sender) failing.push(OP.sameAccount);
+    if (payer === undefined) failing.push(OP.payerNotFound);
+    if (payee === undefined) failing.push(OP.payeeNotFound);
+    if (kind === 4 && BigInt(reference) + BigInt(this.#ledger.timeMs()) > BigInt(Number.MAX_SAFE_INTEGER))
+      failing.push(OP.timeToLiveTooLong);
+    if (payer !== undefined && !isFunded(payer, amount)) failing.push(OP.insufficientFunds);
+    if (payer !== undefined && payer.debitsPosted + payer.debitsPending + amount >= RANGE) failing.push(OP.debitsOverflow);
+    if (payee !== undefined && payee.creditsPosted + payee.creditsPending + amount >= RANGE) failing.push(OP.creditsOverflow);
+    const { pendings, resolved } = this.#ledger.state;
+    if (kind === 4 && pendings.length >= this.#ledger.limits.pendingsMax && resolved.length === 0) failing.push(OP.pendingTableFull);
+    if (failing.length > 0 || payer === undefined || payee === undefined) return failing;
+    if (kind === 3) {
+      this.#ledger.move({ payer, payee }, amount, "posted");
+      return failing;
+    }
+    const expiresAt = reference === 0 ? 0 : this.#ledger.timeMs() + reference;
+    const parties = { payer: payload.sender, payee: account, payerSlot: payer.slot, payeeSlot: payee.slot, asset };
+    const fresh = { ...parties, nonce: payload.nonce, index, amount, posted: 0n, expiresAt, queued: 0 };
+    this.#ledger.attempt(() => {
+      this.#ledger.move({ payer, payee }, amount, "pending");
+      failing.push(...this.#add(fresh));
+      return failing.length === 0;
+    });
+    return failing;
+  }
+
   /** Returns the code with which its deposit fails, if it does. The caller then undoes it. */
-  add(fresh: Omit<ModelPending, "state" | "leaf">): number[] {
+  #add(fresh: Omit<ModelPending, "state" | "leaf">): number[] {
     const pending: ModelPending = { ...fresh, state: PENDING, leaf: undefined };
     const { pendings, resolved } = this.#ledger.state;
     const fullness = { used: pendings.length - resolved.length, max: this.#ledger.limits.pendingsMax };

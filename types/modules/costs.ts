@@ -1,7 +1,7 @@
 /** What a module declares about its work and its rows. These keys stay outside the declaration's hash and JSON (RV5), and count from
  *  revision 1 on. */
 
-import type { Named } from "./declaration.ts";
+type Named<T> = Readonly<Record<string, T>>;
 
 /** Who pays for the rows of a table. `max` is the module's own bound, if that is below the table's. */
 export type RowRule =

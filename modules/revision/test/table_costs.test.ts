@@ -60,3 +60,12 @@ t.test("RW1: an application declares `rows`, and one of an older copy of the pac
   const { costs: _, ...older } = defineApplication(definition);
   t.strictSame(rowRuleOf(older, older.tables.items), { deposit: true });
 });
+
+t.test("RW7: no table that relies on deposits is too small for them", async (t) => {
+  const relying = tableCostsOf(STATES, DEFAULTS).filter(({ rule }) => rule?.deposit === true);
+  t.ok(relying.length >= 4);
+  t.strictSame(
+    relying.filter(({ rowsMax, fillDollars }) => rowsMax < 4_096 || fillDollars < 10_000),
+    [],
+  );
+});
