@@ -33,6 +33,15 @@ export const CHANGES = {
     revision: 1,
     without: "A dividend that is not partial skips shares in channels, rollups, private pools, bridges and applications without a warning.",
   },
+  emergencyKeysPinned: {
+    revision: 1,
+    without:
+      "Rent can evict the accounts of the venue's keys, its guardian, second keys and safe accounts, which delays them in an emergency.",
+  },
+  keylessFundsReturn: {
+    revision: 1,
+    without: "A program's money can stay on another shard for ever, and a program cannot collect a dividend that it is owed.",
+  },
 } as const satisfies Readonly<Record<string, Change>>;
 
 export type ChangeName = keyof typeof CHANGES;

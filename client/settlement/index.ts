@@ -43,7 +43,7 @@ export interface NewDividend {
   /** For all holders together. */
   readonly amount: AmountInput;
   readonly recordMs: number;
-  /** Pay although some of the asset lies where it gets nothing: in cold accounts, or as the cash of margin accounts. Default: false. */
+  /** Pay although some of the asset lies where it gets nothing: in cold accounts, on shards or in other modules. Default: false. */
   readonly isPartial?: boolean | undefined;
 }
 
@@ -52,7 +52,7 @@ export interface DividendView {
   readonly symbol: string;
   readonly amount: AmountView;
   readonly recordMs: number;
-  /** Cold accounts and the cash of margin accounts hold some of the asset, and get nothing unless it leaves them by the record. */
+  /** Cold accounts, shards or other modules hold some of the asset, and get nothing unless it leaves them by the record. */
   readonly isPartial: boolean;
   /** The record is taken, and the payout is under way. */
   readonly isRecorded: boolean;

@@ -32,4 +32,6 @@ export interface DeclaredModules {
   readonly block: BlockInfo;
   /** GW4, GW9: ask once, and keep it. */
   workOf(api: ModuleApi): LegacyWork;
+  /** MK30: a program or another chain is running the operation. */
+  readonly isInCall: boolean;
 }

@@ -19,15 +19,20 @@ export interface KernelAccess {
   /** CS2: the ids that validators, members, builders, the venue and the active modules are paid at. */
   pinnedIds(): readonly AccountId[];
   isAssetPinned(asset: number): boolean;
+  /** CS2: the tests of all modules, for one operation or query. */
+  accountPins(): readonly AccountPin[];
   /** CS2: asks about the id at word `at`. Undefined: no module pins ids. */
   ownerPins(): ((words: Uint32Array, at: number) => boolean) | undefined;
 }
 
-/** The callbacks `pins` of a declared module, which keep all accounts in an asset, or of an id, from being evicted (CS2). They must not
- *  write. */
+export type AccountPin = (account: AccountId, asset: number) => boolean;
+
+/** The callbacks `pins` of a declared module, which keep accounts from being evicted (CS2). They must not write. */
 export interface Pins {
   isAssetPinned?(asset: number): boolean;
   isOwnerPinned?(words: Uint32Array, at: number): boolean;
+  /** Asked once for each eviction, from `emergencyKeysPinned` on. */
+  accountPin?(): AccountPin;
 }
 
 export function kernelAccessOf(
@@ -47,9 +52,12 @@ export function kernelAccessOf(
         ...members.flatMap(({ id, owner }) => [id, owner]),
         ...state.tree.modules.map(({ api }) => moduleAccountOf(api.id)),
         ...dispatch.hooks.flatMap((hooks) => hooks.pinnedIds?.() ?? []),
+        ...dispatch.hooks.flatMap((hooks) => hooks.reservedAccount ?? []),
       ];
     },
     isAssetPinned: (asset) => runtime.calleesOf<Pins>("pins").some(({ callbacks }) => callbacks.isAssetPinned?.(asset)),
+    accountPins: () =>
+      state.changes.emergencyKeysPinned ? runtime.calleesOf<Pins>("pins").flatMap(({ callbacks }) => callbacks.accountPin?.() ?? []) : [],
     ownerPins() {
       const pins = runtime.calleesOf<Pins>("pins").filter(({ callbacks }) => callbacks.isOwnerPinned !== undefined);
       return pins.length === 0 ? undefined : (words, at) => pins.some(({ callbacks }) => callbacks.isOwnerPinned?.(words, at));

@@ -124,6 +124,6 @@ export const settlement = defineModule({
     badRecordTime: `Choose a record time that keeps the chain's notice (see: sealstone dividends), at most ${RECORD_DAYS_MAX} days ahead.`,
     dividendPending: "The asset has a dividend that is not paid out yet. Announce the next one after that.",
     holdersOmitted:
-      "Cold accounts, margin cash, fee deposits and shards get no dividend, and some of this asset lies there. To pay the others, add --partial.",
+      "Some of this asset lies where it gets no dividend: in a cold account, on a shard or in another module. To pay the others, add --partial.",
   },
 });

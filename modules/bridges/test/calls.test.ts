@@ -13,6 +13,7 @@ import { state as feesState } from "../../fees/state/index.ts";
 import { eventsOf, op as lendingOp, supply, withdraw } from "../../lending/sim/world.ts";
 import { DOLLAR, ETH, order } from "../../margin/sim/world.ts";
 import { slotsOf } from "../../oracles/sim/slots.ts";
+import { state as revisionState } from "../../revision/state/index.ts";
 import { state as shardsState } from "../../shards/state/index.ts";
 import { state as statementsState } from "../../statements/state/index.ts";
 import { BRIDGE, COIN, checkBacking, idOf, op, openPair, relay, USD, VOUCHER } from "./world.ts";
@@ -96,9 +97,9 @@ t.test("MK30, L11: a slot that no transaction could carry fails, and hides no mo
   t.same([peer.has("bob", VOUCHER), home.has("alice", COIN)], [3n, START - 10n]);
 });
 
-t.test("MK30, MK35: a call that names a market of another shard fails, and is refunded", async (t) => {
+t.test("MK30, MK35: a call that names a market of another shard fails; SH15: from revision 1 it can fetch money from there", async (t) => {
   const parameters = { count: 2, planner: idOf("dave"), noticeMs: 10_000, gapMs: 60_000 };
-  const { home, peer, call, outcome } = openCalls({ peer: { later: [{ state: shardsState, parameters }] } });
+  const { home, peer, call, outcome } = openCalls({ peer: { later: [{ state: shardsState, parameters }, { state: revisionState }] } });
   const spot = openMarket({ market: MARKET, base: COIN, quote: VOUCHER, lot: 1, tickValue: 1 });
   peer.must(["venue", [admitAsset({ asset: VOUCHER, grainDigits: 0, unit: 1 }), spot]]);
   peer.must(["bob", [transfer({ to: REMOTE, asset: USD, amount: 1_000n })]]);
@@ -126,6 +127,15 @@ t.test("MK30, MK35: a call that names a market of another shard fails, and is re
     t.equal(home.resultsOf("settled").at(-1), "operationFailed");
   }
   t.same([home.has("alice", COIN), peer.has(REMOTE, VOUCHER), peer.has("bob", VOUCHER)], [START - 1_000n, 0n, 0n]);
+  const away = () =>
+    peer.ledger
+      .service("markets")
+      .sharding.holdingsOf({ owner: REMOTE, number: 0 })
+      .find(({ shard, asset }) => shard === 1 && asset === VOUCHER).free;
+  peer.upgrade(plannedModuleOf(revisionState.api));
+  t.equal(away(), 500);
+  call(transferOf(1, 0));
+  t.same([outcome(), away()], ["delivered", 0]);
 });
 
 t.test("BR32: a call can send its tokens back, and a failure takes that packet back too", async (t) => {

@@ -56,7 +56,7 @@ export const model = implement(guards, (context: rules.Context) => {
       rescue: decoded(context, "rescue", (input) => rules.rescue(context, input)),
     },
     queries: { status: unanswered, protection: unanswered, monitored: unanswered, overview: unanswered },
-    callbacks: { fillListener },
+    callbacks: { fillListener, pins: { accountPin: () => rules.accountPin(context) } },
     beginBlock: () => rules.beginBlock(context),
     work: { operation: UNBOUNDED, beginBlock: UNBOUNDED },
   };

@@ -17,6 +17,28 @@ const DAY_MS = 86_400_000n;
 export const ALL = { limit: 1_000 };
 const isNobody = (account: string): boolean => /^0+$/.test(account);
 
+type Keys = Pick<Input<"protect">, "secondKey" | "safeAccount">;
+
+/** CS2: by owner, the keys that a change has replaced. They stay pinned until the owner's terms are written again. */
+const replaced = new WeakMap<Context["tables"], Map<AccountId, Keys>>();
+const replacedIn = (tables: Context["tables"]) =>
+  replaced.get(tables) ?? (replaced.set(tables, new Map()).get(tables) as Map<AccountId, Keys>);
+
+function releaseReplaced({ tables, undo }: Context, owner: AccountId): void {
+  const keys = replacedIn(tables).get(owner);
+  if (keys === undefined) return;
+  replacedIn(tables).delete(owner);
+  undo.saveAction({ undo: () => replacedIn(tables).set(owner, keys) }, 0, 0);
+}
+
+export function accountPin({ tables, bank, markets }: Context): (account: AccountId, asset: number) => boolean {
+  const stored = [...tables.protections.list(ALL).entries, ...tables.changes.list(ALL).entries].map(({ value }) => value);
+  const all = [...stored, ...replacedIn(tables).values()];
+  return (account, asset) =>
+    all.some(({ secondKey }) => secondKey === account && asset === bank.feeAsset) ||
+    (all.some(({ safeAccount }) => safeAccount === account) && markets.asset(asset) !== undefined);
+}
+
 export function idOf({ markets }: Context, slot: number) {
   const { owner, number } = markets.subaccountAt(slot) as SubaccountId;
   return { owner, subaccount: number };
@@ -44,6 +66,7 @@ export function beginBlock(context: Context): void {
     tables.ending.delete(key);
   }
   for (const { key, value } of tables.changes.list(ALL).entries.filter((each) => each.value.atMs <= block.timeMs)) {
+    replacedIn(tables).set(key.owner, tables.protections.get(key) ?? value);
     if (isNobody(value.secondKey)) tables.protections.delete(key);
     else tables.protections.put(key, { ...value, left: value.daily, leftMs: value.atMs });
     tables.changes.delete(key);
@@ -51,7 +74,8 @@ export function beginBlock(context: Context): void {
 }
 
 /** Refills an owner's limits, and lets `change` set what is left in one asset. Returns false, and changes nothing, if that is below 0. */
-export function changeLeft({ tables, block }: Context, owner: AccountId, asset: number, change: (left: bigint) => bigint): boolean {
+export function changeLeft(context: Context, owner: AccountId, asset: number, change: (left: bigint) => bigint): boolean {
+  const { tables, block } = context;
   const terms = tables.protections.get({ owner });
   if (terms === undefined) return true;
   const left = new Map(decodeDailyLimits(terms.left)?.map((each) => [each.asset, BigInt(each.grains)]));
@@ -64,6 +88,7 @@ export function changeLeft({ tables, block }: Context, owner: AccountId, asset: 
   if (changed < 0n) return false;
   if (left.has(asset)) left.set(asset, changed);
   const encoded = encodeDailyLimits([...left].map(([each, grains]) => ({ asset: each, grains: Number(grains) })));
+  releaseReplaced(context, owner);
   tables.protections.put({ owner }, { ...terms, left: encoded, leftMs: block.timeMs });
   return true;
 }
@@ -96,7 +121,8 @@ export function pause(context: Context, { owner, subaccount, reason }: Input<"pa
   return "ok";
 }
 
-export function protect({ tables, markets, sender, block, parameters, emit }: Context, terms: Input<"protect">): Result {
+export function protect(context: Context, terms: Input<"protect">): Result {
+  const { tables, markets, sender, block, parameters, emit } = context;
   const owner = sender.id;
   const keys = [terms.secondKey, terms.safeAccount];
   const isEnd = keys.every(isNobody) && terms.daily.length === 0;
@@ -106,6 +132,7 @@ export function protect({ tables, markets, sender, block, parameters, emit }: Co
   const isChange = tables.protections.has({ owner });
   if (isEnd && !isChange) return "notProtected";
   const atMs = isChange ? block.timeMs + 1_000 * parameters.changeSeconds : block.timeMs;
+  releaseReplaced(context, owner);
   if (isChange) tables.changes.put({ owner }, { ...terms, atMs });
   else tables.protections.put({ owner }, { ...terms, left: terms.daily, leftMs: atMs });
   emit.protectionSet({ owner, ...terms, atMs });

@@ -242,4 +242,14 @@ export const MUTANTS: readonly Mutant[] = [
     replace: "",
     what: "A thief's triggers fire after the owner has resumed.",
   },
+  {
+    class: "guards",
+    test: "modules/guards/test/rent.test.ts",
+    file: "modules/guards/state/key_pins.ts",
+    name: "pin-survives-a-rollback",
+    rule: "CS2",
+    find: "    undo.saveAction({ undo: () => replace(-1) }, 0, 0);\n",
+    replace: "",
+    what: "A key that a failed operation named stays pinned until the node restarts.",
+  },
 ];

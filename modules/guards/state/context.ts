@@ -6,8 +6,10 @@ import type { SubaccountId } from "../../../types/markets/markets.ts";
 import type { MarginService } from "../../margin/state/service.ts";
 import type { Framed, MarketsService } from "../../markets/state/service.ts";
 import type { guards } from "../api.ts";
+import type { KeyPins } from "./key_pins.ts";
 
-export type GuardsContext = ModuleContext<typeof guards> & { readonly markets: MarketsService; readonly margin: MarginService };
+export type Given = ModuleContext<typeof guards> & { readonly markets: MarketsService; readonly margin: MarginService };
+export type GuardsContext = Given & { readonly keyPins: KeyPins };
 
 /** What the parts that hear of fills share. They reach tables, events and services only through `framed` (X120). */
 export interface Step {

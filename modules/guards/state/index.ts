@@ -1,8 +1,10 @@
 /** Connects the guards to the kernel and to the markets (SPEC.md). */
 
-import { decoded, implement } from "../../../ledger/modules/interface.ts";
+import { decoded, type Handlers, implement } from "../../../ledger/modules/interface.ts";
+import type { Pins } from "../../../ledger/modules/kernel_access.ts";
 import { guards } from "../api.ts";
-import type { GuardsContext } from "./context.ts";
+import type { Given, GuardsContext } from "./context.ts";
+import { KeyPins } from "./key_pins.ts";
 import { GuardsListener } from "./listener.ts";
 import { beginBlock, pause, resume, setLimits } from "./pauses.ts";
 import { lift, protect, rescue, strikeChange } from "./protection.ts";
@@ -13,7 +15,9 @@ const UNREACHED = Number.MAX_SAFE_INTEGER;
 /** X57: a week. */
 const MEASURE_SECONDS_MAX = 604_800;
 
-export const state = implement(guards, (context: GuardsContext) => ({
+export const state = implement(guards, (given: Given) => handlersOf({ ...given, keyPins: new KeyPins(given) }));
+
+const handlersOf = (context: GuardsContext): Handlers<typeof guards> => ({
   operations: {
     setLimits: decoded(context, "setLimits", (input) => setLimits(context, input)),
     pause: decoded(context, "pause", (input) => pause(context, input)),
@@ -24,7 +28,8 @@ export const state = implement(guards, (context: GuardsContext) => ({
     rescue: decoded(context, "rescue", (input) => rescue(context, input)),
   },
   queries: createQueries(context),
-  callbacks: { fillListener: new GuardsListener(context) },
+  callbacks: { fillListener: new GuardsListener(context), pins: { accountPin: () => context.keyPins.isPinned } satisfies Pins },
+  rebuild: () => context.keyPins.rebuild(),
   activate() {
     // SH13
     if (context.markets.shards.hasMarketsAway()) throw new Error("guards: they see only the hub's fills, so move all markets there first");
@@ -36,5 +41,5 @@ export const state = implement(guards, (context: GuardsContext) => ({
       throw new Error(`guards: pauseSeconds, changeSeconds and lossUnitsMin must be above 0, and no time above ${MEASURE_SECONDS_MAX} s`);
   },
   beginBlock: () => beginBlock(context),
-  work: { operation: UNREACHED, query: UNREACHED, beginBlock: UNREACHED, callback: UNREACHED },
-}));
+  work: { operation: UNREACHED, query: UNREACHED, beginBlock: UNREACHED, callback: UNREACHED, rebuild: UNREACHED },
+});

@@ -52,7 +52,7 @@ export function protect(context: GuardsContext, terms: Input<"protect">): Outcom
   if (!tables.protections.has({ owner }) && tables.protections.count >= ROWS_MAX.protections) return "noRoom";
   const atMs = block.timeMs + (present === undefined ? 0 : 1_000 * parameters.changeSeconds);
   store(context, owner, present ?? { ...terms, left: daily, leftMs: atMs });
-  if (present !== undefined) tables.changes.put({ owner }, { ...terms, atMs });
+  if (present !== undefined) setChange(context, owner, { ...terms, atMs });
   emit.protectionSet({ owner, ...terms, atMs });
   return "ok";
 }
@@ -62,7 +62,7 @@ export function strikeChange(context: GuardsContext, { owner }: Input<"strikeCha
   const { tables, sender, block, emit } = context;
   if (sender.id !== owner && sender.id !== protectionOf(context, owner)?.secondKey) return "notSecondKey";
   if ((tables.changes.get({ owner })?.atMs ?? 0) <= block.timeMs) return "noChange";
-  tables.changes.delete({ owner });
+  setChange(context, owner, undefined);
   emit.changeStruck({ owner });
   return "ok";
 }
@@ -109,7 +109,15 @@ function setLeft(context: GuardsContext, owner: AccountId, terms: Protection, ch
 }
 
 /** `terms` already has a change that is due. */
-function store({ tables, block }: GuardsContext, owner: AccountId, terms: Protection): void {
+function store(context: GuardsContext, owner: AccountId, terms: Protection): void {
+  const { tables, block, keyPins } = context;
+  keyPins.beforeWrite("protections", owner, terms);
   tables.protections.put({ owner }, terms);
-  if ((tables.changes.get({ owner })?.atMs ?? Number.POSITIVE_INFINITY) <= block.timeMs) tables.changes.delete({ owner });
+  if ((tables.changes.get({ owner })?.atMs ?? Number.POSITIVE_INFINITY) <= block.timeMs) setChange(context, owner, undefined);
+}
+
+function setChange({ tables, keyPins }: GuardsContext, owner: AccountId, change: Row<"changes"> | undefined): void {
+  keyPins.beforeWrite("changes", owner, change);
+  if (change === undefined) tables.changes.delete({ owner });
+  else tables.changes.put({ owner }, change);
 }

@@ -93,4 +93,13 @@ export const MUTANTS: readonly Mutant[] = [
     also: [{ file: "engine/replica/sealing/duty_flow.ts", find: 'context.feed({ type: "prove" });', replace: "return;" }],
     what: "A validator sends shares for a block whose CC it has neither checked nor stored.",
   },
+  {
+    ...inState("accounts", "MK51"),
+    name: "account-fee-stays-in-module",
+    find: "    bank.pay({ to: markets.parameters.venue, amount: parameters.accountFee });\n",
+    replace: "",
+    what: "The fee of a new account never reaches the venue.",
+    needs: "The audit: no result or pool changes, and the module's account only has more than it owes.",
+    test: "modules/hidden/test/margin.test.ts",
+  },
 ];

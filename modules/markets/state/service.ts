@@ -167,6 +167,8 @@ export interface HoldingListener {
 export interface HubPins {
   isMarketPinned?(market: number): boolean;
   isAssetPinned?(asset: number): boolean;
+  /** The orders of the id at word `at` end when their market leaves the hub. */
+  isOwnerPinned?(words: Uint32Array, at: number): boolean;
 }
 
 /** SH5: the move is dropped if the market has more than `ordersMax` orders. */

@@ -6,7 +6,8 @@ import { createHash } from "node:crypto";
 import type { HostingAccess } from "../../../ledger/modules/hosting.ts";
 import { decoded, implement, type ModuleContext, type ModuleState, type ValuesOf } from "../../../ledger/modules/interface.ts";
 import type { AccountId } from "../../../types/ids.ts";
-import { FEE_ACCOUNT, OPERATION_KINDS } from "../../../types/transactions/transaction.ts";
+import { encodeLongOperation } from "../../../types/modules/long_operation.ts";
+import { FEE_ACCOUNT, OPERATION_KINDS, operationToSsz, operationType } from "../../../types/transactions/transaction.ts";
 import { programs } from "../api.ts";
 import { type Host, type Outcome, type Prepared, prepare, run, trap } from "../vm/index.ts";
 
@@ -18,6 +19,13 @@ const RATES = { calls: 100_000, timers: 20_000 } as const;
 const [ALL, UNBOUNDED] = [{ limit: 1_000 }, Number.MAX_SAFE_INTEGER];
 const hashOf = (bytes: Uint8Array | string): string => createHash("sha256").update(bytes).digest("hex");
 const hexOf = (bytes: Uint8Array): string => Buffer.from(bytes).toString("hex");
+
+/** VM11: `settlement.collect`, and `shards.transfer` to the hub. */
+function returningSlotsOf(kind: number, payload: Uint8Array): Uint8Array | undefined {
+  if (kind !== 256 * 10 + 3 && !(kind === 256 * 18 && payload[5] === 0)) return undefined;
+  const slots = encodeLongOperation({ module: kind >> 8, operation: kind % 256, payload });
+  return Buffer.concat(slots.map((slot) => operationType.serialize(operationToSsz(slot))));
+}
 
 function slotOf(kind: number, account: string, asset: number, amount = 0n): Uint8Array {
   const slot = Buffer.alloc(64);
@@ -229,7 +237,12 @@ class Model {
       transfer: (to, asset, amount) => send(hexOf(to), asset, amount),
       emit: (data) => (events++ < 16 ? emit.emitted({ program, data }) : trap("too many events")),
       query: () => undefined,
-      operate(kind, slot, charge) {
+      operate: (kind, slot, charge) => {
+        const back = this.#context.changes.keylessFundsReturn ? returningSlotsOf(kind, slot) : undefined;
+        if (back !== undefined) {
+          charge(500 * hosting.gasOf(back));
+          return hosting.runAs(program, back);
+        }
         const first = slot[0] ?? 0;
         const isOpened = first === OPERATION_KINDS.openAccount || (first >= 32 && first <= 42);
         if (kind !== 0 || slot.length !== 64 || !isOpened) return codes.notOpened;
@@ -252,6 +265,7 @@ class Model {
 
 const handlers = implement(programs, (context: Context) => {
   const { tables, bank, block } = context;
+  const pins = { isOwnerPinned: (words: Uint32Array, at: number) => tables.instances.find(words, at) > 0 };
   const model = new Model(context);
 
   function gasOf(head: Uint8Array, fixed?: number): number {
@@ -273,7 +287,7 @@ const handlers = implement(programs, (context: Context) => {
     prepaid: { install: (head) => gasOf(head, 5e7), create: (head) => gasOf(head), call: (head) => gasOf(head) },
     queries: { status: none, code: none, methods: none, inspect: none, view: none, viewCreation: none },
     funds: { liabilities: () => undefined },
-    callbacks: { pins: { isOwnerPinned: (words: Uint32Array, at: number) => tables.instances.find(words, at) > 0 } },
+    callbacks: { pins, hubPins: pins },
     service: { hasCode: (hash: string) => tables.codes.has({ hash }), codeOf: (hash: string) => model.prepared(hash) },
     activate: () => void bank.open({ asset: bank.feeAsset }),
     beforeTransactions: () => model.runTimers(),

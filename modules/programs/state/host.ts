@@ -102,7 +102,7 @@ export class LedgerHost implements Host {
 
   operate(kind: number, input: Uint8Array, charge: Charge): number {
     const { hosting } = this.#context;
-    const slots = operatedSlotsOf(kind, input);
+    const slots = operatedSlotsOf(kind, input, this.#context.changes);
     if (slots === undefined) return programs.errors.notOpened.code;
     charge(FUEL_PER_GAS * hosting.gasOf(slots));
     return hosting.runAs(this.#terms.program, slots);

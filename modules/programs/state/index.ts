@@ -48,7 +48,8 @@ function createHandlers(context: Context): Handlers<typeof programs> {
     operations: operationsOf(parts),
     prepaid: prepaidOf(parts),
     queries: queriesOf(parts),
-    callbacks: { pins },
+    // SH15: a program could not cancel an order on another shard.
+    callbacks: { pins, hubPins: pins },
     service: { hasCode, codeOf: (hash) => (hasCode(hash) ? codes.get(hash) : undefined) } satisfies ProgramService,
     activate: () => void bank.open({ asset: bank.feeAsset }),
     rebuild() {

@@ -5,7 +5,11 @@ import type { AccountId } from "../../../types/ids.ts";
 import { margin } from "../../../types/margin/margin.ts";
 import { MARKET_OPERATION_KINDS as MARKET_KINDS } from "../../../types/markets/market_operation.ts";
 import { encodeLongOperation } from "../../../types/modules/long_operation.ts";
+import type { Changes } from "../../../types/revisions.ts";
 import { t } from "../../../types/schema/index.ts";
+import { settlement } from "../../../types/settlement/settlement.ts";
+import { HUB } from "../../../types/shards/limits.ts";
+import { shards } from "../../../types/shards/shards.ts";
 import { OPERATION_BYTES, OPERATION_KINDS, type Operation } from "../../../types/transactions/transaction.ts";
 
 const { deposit, withdraw, move, setMode, closeAccount, setTopUp, placeTrigger, cancelTrigger } = margin.operations;
@@ -14,15 +18,24 @@ const LONG_OPERATIONS: ReadonlySet<number> = new Set(
   [deposit, withdraw, move, setMode, closeAccount, setTopUp, placeTrigger, cancelTrigger].map(({ number }) => 256 * margin.id + number),
 );
 
+/** SH15, X116: what brings a program's money back to it. */
+const TRANSFER = 256 * shards.id + shards.operations.transfer.number;
+const COLLECT = 256 * settlement.id + settlement.operations.collect.number;
+
 /** The markets' kinds behind `quote` are the venue's. */
 const isKindOpen = (kind: number): boolean =>
   kind === OPERATION_KINDS.openAccount || (kind >= MARKET_KINDS.subaccountOpen && kind <= MARKET_KINDS.quote);
 
 /** What `operate` runs for these arguments. Undefined: programs may not. */
-export function operatedSlotsOf(kind: number, input: Uint8Array): Uint8Array | undefined {
+export function operatedSlotsOf(kind: number, input: Uint8Array, changes: Changes): Uint8Array | undefined {
   if (kind === 0) return input.length === OPERATION_BYTES && isKindOpen(input[0] as number) ? input : undefined;
-  if (!LONG_OPERATIONS.has(kind)) return undefined;
+  if (!LONG_OPERATIONS.has(kind) && !(changes.keylessFundsReturn && isReturning(kind, input))) return undefined;
   return bytesOf(encodeLongOperation({ module: kind >>> 8, operation: kind & 0xff, payload: input }));
+}
+
+/** A transfer must lead to the hub. */
+function isReturning(kind: number, input: Uint8Array): boolean {
+  return kind === COLLECT || (kind === TRANSFER && input[shards.operations.transfer.offsets.to] === HUB);
 }
 
 export const transferSlotOf = (account: AccountId, asset: number, amount: bigint): Uint8Array =>

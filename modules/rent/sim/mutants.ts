@@ -80,8 +80,8 @@ export const MUTANTS: readonly Mutant[] = [
     ...EVICTION,
     name: "pinned-account-evicted",
     rule: "CS2",
-    find: "[...SYSTEM_IDS, ...kernel.pinnedIds()]",
-    replace: "SYSTEM_IDS",
+    find: "[...systemIds, ...kernel.pinnedIds()]",
+    replace: "systemIds",
     what: "The accounts of modules, validators and builders can be evicted.",
   },
   {

@@ -18,7 +18,9 @@ import { addSegment, type RentContext } from "./segments.ts";
 
 /** The executors remember the slots of these in the fee asset. */
 const FIXED_IDS: readonly string[] = [FEE_ACCOUNT, STORAGE_DEPOSIT_ACCOUNT, BUILDER_BOND_ACCOUNT];
-const SYSTEM_IDS = [...FIXED_IDS, MEMBER_BOND_ACCOUNT, MARKETS_ACCOUNT];
+const KERNEL_IDS = [FEE_ACCOUNT, STORAGE_DEPOSIT_ACCOUNT];
+/** Revision 0 pins these also while their modules are inactive. */
+const REVISION_0_IDS = [...FIXED_IDS, MEMBER_BOND_ACCOUNT, MARKETS_ACCOUNT];
 const FIXED_FIRST_WORD = idWords(FEE_ACCOUNT)[0];
 const COLD_ID = idWords(COLD_ACCOUNT);
 const AT = { amount: LEAF.offsets.amount / 4, depositor: LEAF.offsets.depositor / 4, deposits: LEAF.offsets.deposits / 4 } as const;
@@ -32,17 +34,20 @@ export function createEvictable(kernel: KernelAccess, leases: Leases): (slot: nu
   const { accounts } = kernel.state;
   const { table } = accounts;
   const { today } = leases;
-  const pinned = new Set([...SYSTEM_IDS, ...kernel.pinnedIds()]);
+  const systemIds = kernel.state.changes.emergencyKeysPinned ? KERNEL_IDS : REVISION_0_IDS;
+  const pinned = new Set([...systemIds, ...kernel.pinnedIds()]);
   // Few ids begin like a pinned one, and only those become text.
   const firstWords = new Set([...pinned].map((id) => idWords(id)[0]));
   const pinnedAssets = new Map<number, boolean>();
   const isOwnerPinned = kernel.ownerPins();
+  const accountPins = kernel.accountPins();
   return (slot) => {
     if (leases.lapseDayOf(slot) > today || accounts.isIssuer(slot) || accounts.hasPending(slot)) return false;
     if (accounts.isWatched(slot)) return false;
     if (firstWords.has(table.word(slot, ACCOUNT.id)) && pinned.has(idText(table.words(slot), recordOffset(slot)))) return false;
     if (isOwnerPinned?.(table.words(slot), recordOffset(slot) + ACCOUNT.id) === true) return false;
     const asset = accounts.assetOf(slot);
+    if (accountPins.some((isPinned) => isPinned(idText(table.words(slot), recordOffset(slot)), asset))) return false;
     if (!pinnedAssets.has(asset)) pinnedAssets.set(asset, kernel.isAssetPinned(asset));
     return pinnedAssets.get(asset) === false;
   };

@@ -14,7 +14,7 @@ export function addDividends(program: Command): void {
     .argument("<asset>", "a symbol or a number")
     .requiredOption("--amount <amount>", 'for all holders together, such as "50000 USD"')
     .requiredOption("--record <time>", "such as 2027-03-31T16:00Z, or from now on, such as 2d")
-    .option("--partial", "pay although cold accounts or margin accounts' cash hold some of the asset, and get nothing")
+    .option("--partial", "pay although cold accounts, shards or other modules hold some of the asset, and get nothing")
     .action(
       async (asset: string, options: SendOptions & Readonly<Record<"amount" | "record", string>> & { readonly partial?: boolean }) => {
         const [{ amount }, recordMs] = [options, recordMsOf(options.record, Date.now())];
@@ -45,7 +45,7 @@ async function list(options: TrustChoice & JsonChoice): Promise<void> {
     each.symbol,
     each.amount.text,
     timeText(each.recordMs),
-    `${each.isRecorded ? "paying" : "announced"}${each.isPartial ? ", not for cold or margin accounts" : ""}`,
+    `${each.isRecorded ? "paying" : "announced"}${each.isPartial ? ", not for cold or margin accounts, shards or other modules" : ""}`,
   ]);
   const table =
     rows.length === 0 ? "No dividend is announced." : formatTable([["asset", "amount", "record time", "status"], ...rows], { right: [1] });

@@ -37,7 +37,7 @@ export function Page({ node }: PageProps) {
             symbolOf(each.asset),
             amountText(each.payAsset, each.amount),
             dateText(each.recordMs),
-            `${each.isRecorded ? "paying" : "announced"}${each.isPartial ? ", not for cold or margin accounts" : ""}`,
+            `${each.isRecorded ? "paying" : "announced"}${each.isPartial ? ", not for cold or margin accounts, shards or other modules" : ""}`,
           ])}
         />
       </section>

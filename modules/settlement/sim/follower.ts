@@ -6,6 +6,7 @@ import type { Follower } from "../../../simulator/workload/module_model.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import type { MarketsReader } from "../../../types/markets/markets.ts";
 import type { ModuleEvent } from "../../../types/modules/event.ts";
+import { changesOf } from "../../../types/revisions.ts";
 import { settlement } from "../api.ts";
 import { type Register, type SettlementEvent, SettlementModel } from "./model.ts";
 
@@ -31,6 +32,7 @@ export function createFollower(
 ): Follower {
   const model = new SettlementModel();
   const accounts = new Set(known);
+  let heldByModules: ReadonlySet<string> = new Set();
   return {
     follow({ timeMs }, { moduleEvents, moduleFailures = [] }) {
       const active = ledger.modules.active.find(({ api }) => api.id === settlement.id);
@@ -44,12 +46,37 @@ export function createFollower(
         if (event.name === "dividendPaid" && model.dividends.get(event.asset)?.register?.accounts.has(event.account) === false)
           accounts.add(event.account);
       }
+      const silent = findSilentOmission(ledger, eventsOf(moduleEvents), heldByModules);
+      if (silent !== undefined) return silent;
+      heldByModules = assetsInModules(ledger);
       const owed = entriesOf<Owed>(active.tables.owed as TableReader);
       for (const dividend of model.dividends.values())
         if (dividend.due === undefined) dividend.register = registerOf(ledger, dividend, { model, owed, accounts });
       return findImbalance(ledger, active, { model, owed, feeAsset });
     },
   };
+}
+
+/** As "module asset": the admitted assets in the accounts of modules whose holders get no dividend. */
+function assetsInModules(ledger: Ledger): ReadonlySet<string> {
+  const assets = (ledger.service("markets") as MarketsReader).assets();
+  const modules = ledger.modules.active.filter(({ api }) => api.legacy === undefined && !["settlement", "lending"].includes(api.name));
+  return new Set(
+    modules.flatMap(({ api, account }) =>
+      assets.flatMap(({ asset }) => (postedOf(ledger, account, asset) > 0n ? [`${api.name} ${asset}`] : [])),
+    ),
+  );
+}
+
+/** X119: a module that had the asset before and after the block had it at the announcement, unless all of it left and came back. */
+function findSilentOmission(ledger: Ledger, events: readonly SettlementEvent[], before: ReadonlySet<string>): string | undefined {
+  if (!changesOf(ledger.modules.revision).dividendsAskModules) return undefined;
+  for (const event of events) {
+    if (event.name !== "dividendAnnounced" || event.isPartial) continue;
+    const held = [...assetsInModules(ledger)].find((each) => before.has(each) && each.endsWith(` ${event.asset}`));
+    if (held !== undefined) return `X119: a dividend that is not partial skips the holders in ${held.split(" ")[0]}`;
+  }
+  return undefined;
 }
 
 function findImbalance(

@@ -162,4 +162,12 @@ export const MUTANTS: readonly Mutant[] = [
     replace: "",
     what: "Shares that lie in an order earn no dividend.",
   },
+  {
+    ...HOLDERS,
+    name: "dividend-asks-only-rent-and-margin",
+    rule: "X119",
+    find: "if (changes.dividendsAskModules)",
+    replace: "if (false)",
+    what: "An issuer is not told that shares in other modules get nothing.",
+  },
 ];

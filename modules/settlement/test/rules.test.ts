@@ -16,6 +16,7 @@ import * as margin from "../../margin/test/margin_world.ts";
 import { slotsOf } from "../../oracles/sim/slots.ts";
 import { evict, leavesOf, revive } from "../../rent/sim/slots.ts";
 import { state as rent } from "../../rent/state/index.ts";
+import { state as revisionState } from "../../revision/state/index.ts";
 import { settlement } from "../api.ts";
 import { recordMsOf } from "../commands/dividends.ts";
 import { SETTLEMENT_LIMITS } from "../limits.ts";
@@ -320,4 +321,21 @@ t.test("X53: --record takes a time with its zone or a span, and nothing that cou
   for (const text of later) t.equal(recordMsOf(text, nowMs), Date.UTC(2027, 0, 3), text);
   for (const text of ["2027-01-03", "2027-01-03T00:00", "2027-02-30T00:00Z", "2026-01-01T00:00Z", "20270103", "-1d", "soon", ""])
     t.throws(() => recordMsOf(text, nowMs), /--record takes/, text);
+});
+
+t.test("X119, MK50: from revision 1, shares in any module that names no owners make a dividend partial", async (t) => {
+  const api = defineModule({ id: 5, name: "safe", version: 1, operations: { put: {} } });
+  function announcing({ isRevised, ownersOf }) {
+    const state = implement(api, (context) => ({
+      operations: { put: decoded(context, "put", () => context.bank.take({ asset: ACME, amount: 1n }) ?? "ok") },
+      funds: { liabilities: () => undefined, ownersOf },
+    }));
+    const world = openWorld({ earlier: [{ state }, ...(isRevised ? [{ state: revisionState }] : [])] });
+    world.isModelled = ownersOf === undefined;
+    world.must("ann", ...slotsOf(api, "put", {}));
+    return [world.announce(4_000n), world.announce(4_000n, { isPartial: true })];
+  }
+  t.same(announcing({ isRevised: false }), ["ok", "dividendPending"]);
+  t.same(announcing({ isRevised: true }), ["holdersOmitted", "ok"]);
+  t.same(announcing({ isRevised: true, ownersOf: () => [] }), ["ok", "dividendPending"]);
 });

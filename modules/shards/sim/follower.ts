@@ -18,7 +18,9 @@ import {
 } from "../../../types/markets/markets.ts";
 import type { ModuleEvent } from "../../../types/modules/event.ts";
 import { decodeLongOperation } from "../../../types/modules/long_operation.ts";
+import { changesOf } from "../../../types/revisions.ts";
 import { decodeContent } from "../../../types/sealing/envelope.ts";
+import { SHARDS_MAX } from "../../../types/shards/limits.ts";
 import { type Operation, signedTransactionCodec } from "../../../types/transactions/transaction.ts";
 import { shards } from "../api.ts";
 import { type ModelOrder, potKey, type ShardsEvent, ShardsModel } from "./model.ts";
@@ -40,8 +42,10 @@ export function createFollower({ ledger }: { readonly ledger: Ledger }): Followe
   });
   /** X10: by agent, the owner whom it serves. */
   const served = new Map<AccountId, AccountId>();
+  const signers = new Set<AccountId>();
 
   function note(sender: AccountId, operation: Operation): void {
+    signers.add(sender);
     const asked = decodeMarketOperation({ ...operation, flags: 0 });
     if (asked?.type === "agentServe") served.set(sender, /^0+$/.test(asked.owner) ? sender : asked.owner);
     const long = decodeLongOperation([operation]);
@@ -69,7 +73,9 @@ export function createFollower({ ledger }: { readonly ledger: Ledger }): Followe
       const { sharding } = markets();
       if (error !== undefined || sharding === undefined) return error;
       const seen = { markets: markets(), sharding, subaccounts: subaccountsOf(ledger, markets()) };
-      return findOrdersError(model, seen) ?? findMoneyError(model, seen, ledger);
+      noteCalls(model, seen, signers);
+      const left = events.shards.find(({ name, from }) => name === "moved" && from === 0);
+      return findOrdersError(model, seen) ?? findMoneyError(model, seen, ledger) ?? (left && findStrandedOrder(ledger, seen, left.market));
     },
   };
 }
@@ -88,6 +94,28 @@ function subaccountsOf(ledger: Ledger, markets: MarketsReader): readonly Subacco
     if (found?.slot === slot) open.push(found);
   }
   return open;
+}
+
+/** SH15: no receipt shows the transfers of a call. So the model takes over what an owner that never signs has, and checks only the sum. */
+function noteCalls(model: ShardsModel, { markets, sharding, subaccounts }: Seen, signers: ReadonlySet<AccountId>): void {
+  for (const { owner, number, slot } of subaccounts) {
+    if (signers.has(owner) || owner === markets.parameters.venue) continue;
+    const held = sharding.holdingsOf({ owner, number });
+    for (const { asset } of markets.assets()) {
+      for (let shard = 1; shard < SHARDS_MAX; shard++) model.grains.delete(potKey({ shard, subaccount: slot, asset }));
+    }
+    for (const { shard, asset, free, reserved } of held) model.add({ shard, subaccount: slot, asset }, BigInt(free + reserved));
+  }
+}
+
+/** SH15: call when the market has just left the hub. */
+function findStrandedOrder(ledger: Ledger, { markets, subaccounts }: Seen, market: number): string | undefined {
+  const instances = ledger.modules.active.find(({ api }) => api.name === "programs")?.tables.instances;
+  if (instances === undefined || !changesOf(ledger.modules.revision).keylessFundsReturn) return undefined;
+  const stranded = subaccounts.find(
+    (id) => instances.has({ program: id.owner }) && markets.openOrders(id).some((order) => order.market === market),
+  );
+  return stranded && `SH15: an order of the program ${stranded.owner} has left the hub`;
 }
 
 /** A quote can change its end without an event. */

@@ -61,4 +61,14 @@ export const MUTANTS: readonly Mutant[] = [
     replace: "this.#counts.gas",
     what: "The gas of all shards together raises prices, so a move adds no capacity.",
   },
+  {
+    ...RULES,
+    test: "modules/programs/test/returns.test.ts",
+    file: `${FOLDER}/exchange.ts`,
+    name: "program-orders-leave-the-hub",
+    rule: "SH15",
+    find: "market, this.#pinnedOwners())",
+    replace: "market)",
+    what: "A program's order moves to a shard on which the program cannot cancel it.",
+  },
 ];

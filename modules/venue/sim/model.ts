@@ -93,6 +93,12 @@ export const model = implement(venue, (context: Context) => {
       },
     },
     callbacks: {
+      pins: {
+        accountPin() {
+          const { keys, guardian } = helpers.signers();
+          return (account: string) => account === guardian || idsIn(keys).includes(account);
+        },
+      },
       governor: { isApproved: (words: Uint32Array, at: number) => isApproved(toHex(new Uint8Array(words.slice(at, at + 8).buffer))) },
     },
     activate() {

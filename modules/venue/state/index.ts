@@ -2,6 +2,7 @@
  *  out. X86: the bounds that keep stolen keys from using anything up. */
 
 import { decoded, implement, type ModuleContext, type Urgency } from "../../../ledger/modules/interface.ts";
+import type { Pins } from "../../../ledger/modules/kernel_access.ts";
 import { MARKET_STATES } from "../../../types/markets/markets.ts";
 import { areSigners, isVenueSlot } from "../../../types/venue/announcement.ts";
 import { ALL_ANNOUNCEMENTS, KEY_ANNOUNCEMENTS_MAX } from "../../../types/venue/venue.ts";
@@ -37,7 +38,7 @@ export const state = implement(venue, (context: Context) => {
 
   return {
     service,
-    callbacks: { governor },
+    callbacks: { governor, pins: { accountPin: () => signers.accountPin() } satisfies Pins },
     work: { operation: WORK_MAX },
     activate() {
       if (!areSigners(parameters)) throw new TypeError(venue.errors.badSigners.advice);

@@ -1,6 +1,7 @@
 /** X64: the venue's keys, their threshold and the guardian. */
 
 import type { ModuleContext, ValuesOf } from "../../../ledger/modules/interface.ts";
+import type { AccountPin } from "../../../ledger/modules/kernel_access.ts";
 import { idText } from "../../../ledger/tables/record_layout.ts";
 import { assert } from "../../../types/assert.ts";
 import type { AccountId } from "../../../types/ids.ts";
@@ -27,6 +28,13 @@ export class Signers {
 
   isGuardian(account: AccountId): boolean {
     return this.stored().guardian === account;
+  }
+
+  /** CS2: keys and guardian may be idle until an emergency. */
+  accountPin(): AccountPin {
+    const { keys, guardian } = this.stored();
+    const pinned = new Set([...decodeKeys(keys), guardian]);
+    return (account) => pinned.has(account);
   }
 
   /** Whether an operation of this sender has the venue's approval. Only a due announcement has the module's account as its sender. */

@@ -15,10 +15,12 @@ export interface Source {
   readonly release?: string;
   /** The body of `endBlock`. */
   readonly endBlock?: string;
+  /** More keys of the definition. */
+  readonly more?: string;
 }
 
 /** Returns the file's path. Its directory is removed after the test. */
-export function writeApplication(t: Test, { top = "", claim = "", release = "", endBlock }: Source): string {
+export function writeApplication(t: Test, { top = "", claim = "", release = "", endBlock, more = "" }: Source): string {
   const directory = mkdtempSync(join(tmpdir(), "sealstone-application-"));
   t.teardown(() => rmSync(directory, { recursive: true, force: true }));
   const file = join(directory, "notes.mjs");
@@ -48,6 +50,7 @@ export const application = defineApplication({
     },
   },
   ${endBlock === undefined ? "" : `endBlock({ tables: { entries } }) { ${endBlock} },`}
+  ${more}
 });
 `,
   );

@@ -3,14 +3,14 @@
 
 import { readInteger, writeInteger } from "../../../../ledger/bank/amounts.ts";
 import { RECORD_WORDS } from "../../../../ledger/tables/record_layout.ts";
-import { BEFORE_WORDS } from "../../../../ledger/tables/record_table.ts";
+import { BEFORE_WORDS, recordOffset } from "../../../../ledger/tables/record_table.ts";
 import type { RoutedFailure } from "../../../../ledger/transactions/routing.ts";
 import { assert } from "../../../../types/assert.ts";
 import { HUB } from "../../../../types/shards/limits.ts";
 import type { MarketBlock } from "../market_block.ts";
 import { MARKET, MARKET_ASSET, MARKETS_META, MIRRORED_WORDS, STATUS, SUBACCOUNT } from "../market_layout.ts";
 import type { MarketsState } from "../markets_state.ts";
-import type { Move, MoveOutcome, Mover } from "../service.ts";
+import type { HubPins, Move, MoveOutcome, Mover } from "../service.ts";
 import { type Counts, type Credit, FAILURE, type Handover, type Matched, type Rows, wordsOf } from "./messages.ts";
 import { addFree, adoptMarket, assetTermsOf, releaseMarket, type Side } from "./moving.ts";
 import type { ShardQueues } from "./queues.ts";
@@ -152,10 +152,26 @@ export class Exchange {
 
   #release(market: number, from: number): Handover {
     const { events, emptied, ...handover } =
-      from === HUB ? { ...releaseMarket(this.#side, market), emptied: [] } : this.#set.linkOf(from).call("release", { market });
+      from === HUB
+        ? { ...releaseMarket(this.#side, market, this.#pinnedOwners()), emptied: [] }
+        : this.#set.linkOf(from).call("release", { market });
     this.events.push(events);
     for (const subaccount of emptied) this.#queues.setFunded(from, subaccount, { isFunded: false });
     return handover;
+  }
+
+  /** SH15: returns the test of a subaccount. It asks once for each. */
+  #pinnedOwners(): ((subaccount: number) => boolean) | undefined {
+    const { subaccounts, clearings, changes } = this.#state;
+    const pins = clearings.declared?.calleesOf<HubPins>("hubPins").filter(({ callbacks }) => callbacks.isOwnerPinned !== undefined) ?? [];
+    if (!changes.keylessFundsReturn || pins.length === 0) return undefined;
+    const known = new Map<number, boolean>();
+    return (slot) => {
+      const [words, at] = [subaccounts.table.words(slot), recordOffset(slot) + SUBACCOUNT.owner];
+      const isPinned = known.get(slot) ?? pins.some((callee) => callee.ask((callbacks) => callbacks.isOwnerPinned?.(words, at) === true));
+      known.set(slot, isPinned);
+      return isPinned;
+    };
   }
 
   #adopt(handover: Handover, link: ShardLink): ReturnType<typeof adoptMarket> {

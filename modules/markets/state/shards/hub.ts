@@ -22,10 +22,13 @@ import type { ShardLink, ShardSet } from "./shard_set.ts";
 
 /** SH3: a shard gets its queue in pieces of at least so many entries, and runs them while the hub goes on. No result depends on it. */
 const PIECE_ENTRIES = 256;
-/** The first word of a transfer between shards without its flags, and the byte of its source. */
+/** The first word of a transfer between shards without its flags, and the bytes of its source and target. */
 const TRANSFER_HEAD = (LONG_KINDS.head | (shards.id << 16) | (shards.operations.transfer.number << 24)) >>> 0;
 const FROM_AT = SLOT.headPayload + shards.operations.transfer.offsets.from;
+const TO_AT = SLOT.headPayload + shards.operations.transfer.offsets.to;
 const CANNOT_FAIL = { position: 0, run: 0, isSealed: false } as const;
+
+const byteOf = (words: Uint32Array, at: number, byte: number): number => ((words[at + (byte >>> 2)] as number) >>> (8 * (byte & 3))) & 0xff;
 
 export class Hub implements Router, OtherShards {
   readonly refusal = CODES.otherShard;
@@ -60,7 +63,8 @@ export class Hub implements Router, OtherShards {
     const market = this.#marketOf(at);
     if (market !== 0) return this.#state.markets.get(market, MARKET.away);
     if (((words[at] as number) & 0xffff_00ff) >>> 0 !== TRANSFER_HEAD) return HUB;
-    const from = ((words[at + (FROM_AT >>> 2)] as number) >>> (8 * (FROM_AT & 3))) & 0xff;
+    if (this.#isInCall && byteOf(words, at, TO_AT) === HUB) return HUB;
+    const from = byteOf(words, at, FROM_AT);
     return from < this.#state.shardCount ? from : HUB;
   }
 
@@ -122,8 +126,8 @@ export class Hub implements Router, OtherShards {
       addFree(this.#state, source, { asset, grains: -grains });
       return addAway(this.#state, asset, grains);
     }
-    const slot = [ENTRY_KINDS.transfer, asset, to, subaccount, grains >>> 0, Math.floor(grains / 2 ** 32)];
-    this.queues.appendWords(from, source, this.#head, slot);
+    const slot = [ENTRY_KINDS.transfer, asset, to, subaccount, grains >>> 0, Math.floor(grains / 2 ** 32), Number(this.#isInCall)];
+    this.queues.appendWords(from, source, this.#isInCall ? CANNOT_FAIL : this.#head, slot);
   }
 
   /** Forgets what dry runs have counted. New shards start here, since a failure in a handler would not stop the node (MK8). */
@@ -145,6 +149,11 @@ export class Hub implements Router, OtherShards {
 
   takeEvents(): Uint8Array {
     return concatBytes([this.#block.takeEvents(), ...this.exchange.events.splice(0)]);
+  }
+
+  /** SH15: a call has no receipt for a shard's code, so the hub answers for its transfer to the hub. */
+  get #isInCall(): boolean {
+    return this.#state.changes.keylessFundsReturn && this.#state.clearings.declared?.isInCall === true;
   }
 
   /** X75: quote numbers stay on the hub, so a shard sees 0. */

@@ -10,8 +10,8 @@ import type { MarketLimits } from "../../limits.ts";
 export const ENTRY = { isSealed: 0, subaccount: 1, position: 2, run: 3, slot: 4, words: 20 } as const;
 /** No operation on markets has these kinds. */
 export const ENTRY_KINDS = { transfer: 1, market: 2 } as const;
-/** The slot of a transfer. */
-export const TRANSFER = { asset: 1, to: 2, target: 3, grains: 4 } as const;
+/** The slot of a transfer. With `isUpTo` it moves as much of `grains` as is free, and cannot fail (SH15). */
+export const TRANSFER = { asset: 1, to: 2, target: 3, grains: 4, isUpTo: 6 } as const;
 /** The slot that sets a market: its number, and from `shown` on its MIRRORED_WORDS. */
 export const MARKET_ENTRY = { market: 1, shown: 2 } as const;
 /** SH8: a subaccount as a shard knows it. `key` is owner and number. */

@@ -56,8 +56,12 @@ export function hasMoney({ holdings }: MarketsState, subaccount: number): boolea
 }
 
 /** Takes a market's orders and their money out of the source. The caller marks the market as being elsewhere. `events` are of the orders
- *  that were due to end, and do so here. */
-export function releaseMarket(side: Side, market: number): Handover & { readonly events: Uint8Array } {
+ *  that end here: because they were due to, or because `mustStay` holds for their subaccount (SH15). */
+export function releaseMarket(
+  side: Side,
+  market: number,
+  mustStay?: (subaccount: number) => boolean,
+): Handover & { readonly events: Uint8Array } {
   const { state } = side;
   const { orders, markets, book, holdings } = state;
   const { records } = orders;
@@ -69,7 +73,8 @@ export function releaseMarket(side: Side, market: number): Handover & { readonly
   let [count, baseGrains, quoteGrains] = [0, 0, 0];
   for (const order of resting) {
     book.remove(order, records.get(order, ORDER.size));
-    const reason = whyDue(side, order);
+    const reason =
+      whyDue(side, order) ?? (mustStay?.(records.get(order, ORDER.subaccount)) === true ? GONE_REASONS.marketClosed : undefined);
     if (reason !== undefined) {
       log.gone(order, reason);
       orders.end(order, reason);

@@ -180,10 +180,12 @@ export class ShardBooks implements Side, Pick<ShardCalls, "run" | "match" | "rel
   #debit(words: Uint32Array): number {
     const { holdings, marks } = this.state;
     const source = this.#party.subaccount;
-    const [asset, grains] = [words[TRANSFER.asset] as number, readInteger(words, TRANSFER.grains)];
-    if (!marks.settle(source)) return CODES.cancelTooCostly;
+    const [asset, asked, isUpTo] = [words[TRANSFER.asset] as number, readInteger(words, TRANSFER.grains), words[TRANSFER.isUpTo] === 1];
+    if (!marks.settle(source) && !isUpTo) return CODES.cancelTooCostly;
     const holding = holdings.find(source, asset);
-    if (holding === 0 || holdings.free(holding) < grains) return CODES.freeTooLow;
+    const grains = holding === 0 ? 0 : Math.min(asked, holdings.free(holding));
+    if (grains < asked && !isUpTo) return CODES.freeTooLow;
+    if (grains === 0) return ok;
     addFree(this.state, source, { asset, grains: -grains });
     this.#credits.push({ source, to: words[TRANSFER.to] as number, subaccount: words[TRANSFER.target] as number, asset, grains });
     return ok;
