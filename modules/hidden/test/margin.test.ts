@@ -1,4 +1,5 @@
-/** Private margin on the real ledger. The model checks every block too. */
+/** Private margin on the real ledger. The model checks every block too.
+ *  The audit (MK51) checks the module's account after every block. */
 
 import t from "tap";
 import { takeoverPriceOf } from "../../../types/hidden/terms.ts";
