@@ -22,7 +22,7 @@ import { createClientQueue, type Submission } from "./client_queue.ts";
 import { createUrgentWatch, FloodWatch } from "./flood_watch.ts";
 import { backlogOf, workOf } from "./pooled_backlog.ts";
 import type { CheckSource } from "./source_windows.ts";
-import { createWorkRate } from "./work_rate.ts";
+import { createWorkRate, type WorkRate } from "./work_rate.ts";
 
 export interface AdmissionLimits {
   /** W1: the longest backlog that a new transaction should wait behind. */
@@ -122,6 +122,12 @@ const RETRY_MS_MAX = 1_000;
 const isUnpaidCode = (code: number): boolean =>
   (code >= TRANSACTION_CODES.wrongChain && code <= TRANSACTION_CODES.feeOverflow) || code === TRANSACTION_CODES.senderClosed;
 
+function workRateOf(options: AdmissionControlOptions): WorkRate {
+  const { rateWindowMs: windowMs, workPerSecondMin: perSecondMin, blocksAveraged } = options.limits;
+  const weightShareOf = options.weightShareOf ?? (() => 1 / options.validatorCount);
+  return createWorkRate({ windowMs, perSecondMin, blocksAveraged, weightShareOf });
+}
+
 function urgentPartOf(perSecond: number | undefined, { perMs }: { readonly perMs: number }): number {
   return perSecond === undefined ? 0 : Math.min(URGENT_PART.max, Math.max(URGENT_PART.min, perSecond / 1_000 / perMs));
 }
@@ -154,12 +160,7 @@ export function createAdmissionControl(options: AdmissionControlOptions): Admiss
   const hasUrgentWork = createUrgentWatch(options.urgentTotal ?? (() => 0));
   /** The bound of W1, or that of W8. Each request sets it. */
   let { waitMsMax } = limits;
-  const rate = createWorkRate({
-    windowMs: limits.rateWindowMs,
-    perSecondMin: limits.workPerSecondMin,
-    blocksAveraged: limits.blocksAveraged,
-    weightShareOf: options.weightShareOf ?? (() => 1 / options.validatorCount),
-  });
+  const rate = workRateOf(options);
   const addresses = new ClientAddresses();
   const answersByAddress = createBoundedMap<string, Answers>(ADDRESSES_MAX);
   const clients = createClientQueue(limits.waitingMax, addresses);
@@ -233,7 +234,6 @@ export function createAdmissionControl(options: AdmissionControlOptions): Admiss
     return { address, answers, arrivedAtMs: now, isReserving, waitMsMax: part * limits.waitMsMax, rank: RANKS.trusted, heavier: undefined };
   }
 
-  const ownDeferredWork = (): number => workOf(limits, options.waiting().ownDeferred ?? { count: 0, bytes: 0 });
   const isStill = (): boolean => nowMs() - progressMs > STANDSTILL_DELTAS * options.deltaMs();
 
   function retryAfter(ms: number): number {
@@ -274,7 +274,8 @@ export function createAdmissionControl(options: AdmissionControlOptions): Admiss
     if (waitMs < waitMsMax / 2) return undefined;
     const closed = closedAt(waitMs);
     const mayOutbid = closed?.code === "busy" && waitMs < OUTBID_BOUND_PART * waitMsMax;
-    if (mayOutbid && clients.isOutbidBy(submission.offer, { deferredWork: ownDeferredWork() })) return undefined;
+    const deferredWork = workOf(limits, options.waiting().ownDeferred ?? { count: 0, bytes: 0 });
+    if (mayOutbid && clients.isOutbidBy(submission.offer, { deferredWork })) return undefined;
     return closed ?? (hasTooMuch(submission) ? busy(waitMs) : undefined);
   }
 
@@ -296,6 +297,31 @@ export function createAdmissionControl(options: AdmissionControlOptions): Admiss
   function noteDropped(hash: TransactionHash, { isUnpaid }: { readonly isUnpaid: boolean }): void {
     const submission = clients.remove(hash);
     if (submission !== undefined && isUnpaid) noteInvalid(submission);
+  }
+
+  function noteFinal(blocks: readonly FinalWork[]): void {
+    const now = nowMs();
+    let work = 0;
+    let ownWork = 0;
+    for (const { header, receipts } of blocks) {
+      const { transactionCount, sealedCount, bodyBytes } = header;
+      const count = lane === "sealed" ? sealedCount : transactionCount - sealedCount;
+      const blockWork = count > 0 ? workOf(limits, { count, bytes: (bodyBytes * count) / transactionCount }) : 0;
+      work += blockWork;
+      if (recentWork.push(blockWork) > RECENT_BLOCKS) recentWork.shift();
+      // W12: a leader takes only open transactions that pay, but must take the sealed ones that are listed. They stand first (L14).
+      if (lane === "sealed" && clients.clientCount > 0)
+        for (const { hash, code } of receipts.slice(0, count)) if (isUnpaidCode(code)) noteDropped(hash, { isUnpaid: true });
+      if (clients.clientCount > 0) ownWork += clients.removeAll(hashesOf(receipts));
+    }
+    finalWork = recentWork.reduce((sum, each) => sum + each, 0);
+    // A stall says nothing about the chain's throughput.
+    // W10: of blocks that become final together, the last one was waited for.
+    const proposer = blocks.at(-1)?.header.proposer ?? 0;
+    if (queuedSinceMs !== undefined && !isStill())
+      rate.note({ count: blocks.length, work, ownWork, proposer, ms: Math.max(1, now - queuedSinceMs) });
+    progressMs = now;
+    queuedSinceMs = waitMsAt(now) >= waitMsMax / 4 ? now : undefined;
   }
 
   return {
@@ -333,29 +359,6 @@ export function createAdmissionControl(options: AdmissionControlOptions): Admiss
       return closedAt(waitMs) ?? busy(waitMs);
     },
     noteDropped: (hash, refusal) => noteDropped(hash, { isUnpaid: refusal !== undefined && !BLAMELESS_DROPS.has(refusal.code) }),
-    noteFinal(blocks) {
-      const now = nowMs();
-      let work = 0;
-      let ownWork = 0;
-      for (const { header, receipts } of blocks) {
-        const { transactionCount, sealedCount, bodyBytes } = header;
-        const count = lane === "sealed" ? sealedCount : transactionCount - sealedCount;
-        const blockWork = count > 0 ? workOf(limits, { count, bytes: (bodyBytes * count) / transactionCount }) : 0;
-        work += blockWork;
-        if (recentWork.push(blockWork) > RECENT_BLOCKS) recentWork.shift();
-        // W12: a leader takes only open transactions that pay, but must take the sealed ones that are listed. They stand first (L14).
-        if (lane === "sealed" && clients.clientCount > 0)
-          for (const { hash, code } of receipts.slice(0, count)) if (isUnpaidCode(code)) noteDropped(hash, { isUnpaid: true });
-        if (clients.clientCount > 0) ownWork += clients.removeAll(hashesOf(receipts));
-      }
-      finalWork = recentWork.reduce((sum, each) => sum + each, 0);
-      // A stall says nothing about the chain's throughput.
-      // W10: of blocks that become final together, the last one was waited for.
-      const proposer = blocks.at(-1)?.header.proposer ?? 0;
-      if (queuedSinceMs !== undefined && !isStill())
-        rate.note({ count: blocks.length, work, ownWork, proposer, ms: Math.max(1, now - queuedSinceMs) });
-      progressMs = now;
-      queuedSinceMs = waitMsAt(now) >= waitMsMax / 4 ? now : undefined;
-    },
+    noteFinal,
   };
 }
