@@ -25,7 +25,7 @@ export const DEPOSIT_BUGS: readonly Omit<Mutant, "class">[] = [
     find: "doublingsOf(inner), memory);",
     replace: "doublingsOf(inner));",
     what: "Many tables together fill the memory at the base price.",
-    scenario: SCENARIO,
+    test: TEST,
   },
   {
     name: "removed-row-keeps-its-deposit",

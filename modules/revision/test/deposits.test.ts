@@ -37,6 +37,7 @@ const DECLARATION = {
   tables: TABLES,
   rows: { small: { deposit: true, max: 8 }, staked: { stake: 1 } },
   operations: { put: WHERE, drop: WHERE, putFree: KEY },
+  gas: { put: 1, drop: 1 },
 };
 const shelf = defineModule(DECLARATION);
 
