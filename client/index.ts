@@ -3,6 +3,7 @@
 export { symbols } from "../types/assets/symbols.ts";
 export { costAt, type FeeDimension, type PerDimension } from "../types/fees/prices.ts";
 export type { FeeQuote } from "../types/fees/routes.ts";
+export { gasSlot } from "../types/fees/work.ts";
 export { type AccountId, type BlockHash, type ChainId, Height, type TransactionHash } from "../types/ids.ts";
 export { type BlackInput, price as blackPrice } from "../types/options/black.ts";
 export { type Greeks, greeks as blackGreeks, impliedVolatility } from "../types/options/greeks.ts";

@@ -11,6 +11,7 @@ import type { AccountStatus } from "./answers.ts";
 import type { ChainTrust } from "./certified_header.ts";
 import { type FeeError, type FeeOptions, offerFor } from "./fees.ts";
 import type { FollowResult } from "./follow.ts";
+import { withGas } from "./gas.ts";
 import type { GenesisAnswer } from "./genesis.ts";
 import type { RpcFailure } from "./http.ts";
 import type { KeyProofFlaw } from "./key_proof.ts";
@@ -67,6 +68,8 @@ export interface DraftOptions extends FeeOptions {
   readonly nextNonce?: number | undefined;
   /** BR17: in place of the next free nonce. */
   readonly nonce?: number | undefined;
+  /** GW12: the caller sends the operations again with more gas if none of them has run. */
+  readonly isRepeated?: boolean | undefined;
 }
 
 /** A transaction with its nonce, fee and expiry. Signing it needs no node. */
@@ -108,6 +111,7 @@ const COMMON_GAS_LIMIT = 3;
 const COMMON_SIZE_CLASS = 0;
 /** Lifetime of a cached sealing key. Validators may change their key, and refuse an old one. */
 const KEY_MS = 60_000;
+const FIXED_QUOTE_MS = 5_000;
 
 export const unsent = <Reason>(reason: Reason): { readonly type: "notSent"; readonly reason: Reason } => ({ type: "notSent", reason });
 export const unanswered = (failure: RpcFailure): Unsent => ({ type: "notSent", reason: "unanswered", failure });
@@ -116,6 +120,7 @@ export const unanswered = (failure: RpcFailure): Unsent => ({ type: "notSent", r
 export function createSender(options: SenderOptions, light: LightClient = createLightClient(options)): Sender {
   const { rpc, chainId, account, deadlineMs = SEND_DEADLINE_MS, nowMs = () => Date.now() } = options;
   const keys = createKeyCache(rpc, light);
+  const quotes = createQuoteCache(rpc);
   let renewedMs: number | undefined;
   let chain: GenesisAnswer | undefined;
 
@@ -142,7 +147,7 @@ export function createSender(options: SenderOptions, light: LightClient = create
     const { finalHeight } = status.value;
     if (finalHeight > HEIGHT_MAX)
       return unanswered({ type: "malformed", message: `the node reports the impossible height ${finalHeight}` });
-    const quote = status.value.hasDynamicFees === true ? await rpc.fees() : undefined;
+    const quote = status.value.hasDynamicFees === true ? await quotes() : undefined;
     return quote?.ok === false ? unanswered(quote.failure) : { finalHeight, own: own.value, quote: quote?.value };
   }
 
@@ -152,7 +157,15 @@ export function createSender(options: SenderOptions, light: LightClient = create
     const key = how.isSealed ? await keys.get() : undefined;
     if (key !== undefined && "type" in key) return key;
     const seen = await look(known.genesis.parameters.feeAsset);
-    return "type" in seen ? seen : draftOf({ ...seen, options, genesis: known.genesis, key, operations, how });
+    if ("type" in seen) return seen;
+    const takesGas = how.isUrgent !== true && (how.fee ?? options.fee ?? "advised") === "advised" && seen.own.available !== undefined;
+    const gas = {
+      quote: takesGas ? seen.quote : undefined,
+      isSealed: how.isSealed,
+      isSentOnce: how.nonce !== undefined || how.isRepeated !== true,
+    };
+    const slots = await withGas({ rpc, chainId, sender: account.id, operations }, gas);
+    return draftOf({ ...seen, options, genesis: known.genesis, key, operations: slots, how });
   };
 
   return {
@@ -242,6 +255,17 @@ async function signOrRelease(signing: Promise<PrepareResult<SealFlaw>>, release:
   } finally {
     if (made?.ok !== true) release();
   }
+}
+
+/** Fixed prices and declared gas change only with a plan. An offer that is too low then is raised with a fresh quote (FE17). */
+function createQuoteCache(rpc: Pick<Rpc, "fees">): () => ReturnType<Rpc["fees"]> {
+  let kept: { readonly value: FeeQuote; readonly untilMs: number } | undefined;
+  return async () => {
+    if (kept !== undefined && performance.now() < kept.untilMs) return { ok: true, value: kept.value };
+    const answer = await rpc.fees();
+    if (answer.ok && answer.value.isFixed === true) kept = { value: answer.value, untilMs: performance.now() + FIXED_QUOTE_MS };
+    return answer;
+  };
 }
 
 /** CL1: the sealing key, as the light client verified it. */

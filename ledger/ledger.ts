@@ -81,7 +81,7 @@ export function createLedgerWithLimits(options: LedgerOptions, limits: LedgerLim
   if (genesis.plan !== undefined) executor.upgrades.applyGenesisPlan(genesis.plan);
   state.assertConserved();
   let root = toHex<StateRoot>(state.root());
-  const reads = createLedgerQueries(() => ({ state, root, meter: executor.terms.meter, work: executor.work }), parameters.feeAsset);
+  const reads = createLedgerQueries(() => ({ state, root, meter: executor.terms.meter, executor }), parameters.feeAsset);
   let audit: (() => void) | undefined;
   const takesSealed = parameters.sealingSuite !== SEALING_SUITES.none;
 
@@ -142,7 +142,7 @@ export function createLedgerWithLimits(options: LedgerOptions, limits: LedgerLim
     planOf: (manifest, wanted) => planOfManifest(manifest, wanted, stateOptions),
     restore,
     service: (name) => executor.dispatch.service(name),
-    modules: createModulesReader(() => ({ state, runtime: executor.runtime, upgrades: executor.upgrades })),
+    modules: createModulesReader(() => ({ state, runtime: executor.runtime, upgrades: executor.upgrades, meter: executor.terms.meter })),
   };
 }
 

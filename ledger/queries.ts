@@ -1,8 +1,11 @@
 /** The reads and proofs that the ledger's `query` answers beside the engine's `Queries` (L29). None of them changes the state. */
 
-import type { OperationWeight } from "../types/fees/gas.ts";
+import type { ParsedTransaction } from "../types/application.ts";
+import type { GasSchedule } from "../types/fees/gas.ts";
+import type { GasEstimate } from "../types/fees/work.ts";
 import type { GenesisAsset } from "../types/genesis.ts";
 import type { AccountId, StateRoot } from "../types/ids.ts";
+import type { BlockExecutor } from "./block_executor.ts";
 import type { FeeMeter } from "./fees/fee_meter.ts";
 import type { TariffReading } from "./fees/tariff.ts";
 import { accountKey } from "./genesis_state.ts";
@@ -12,12 +15,7 @@ import { type AccountAnswer, queryAccount, readAccount } from "./proofs/account_
 import { type FrozenAccounts, freezeAccounts } from "./proofs/frozen_accounts.ts";
 import type { TableSize } from "./tables/table_sizes.ts";
 import type { BlockWork } from "./work/block_work.ts";
-
-export interface GasSchedule {
-  readonly weights: readonly OperationWeight[];
-  /** GW4: whether a movement of money may cost work. */
-  readonly recordsMovements: boolean;
-}
+import { estimateGas } from "./work/estimate.ts";
 
 export interface LedgerQueries {
   account(key: { readonly account: AccountId; readonly asset: number }): Omit<AccountAnswer, "proof">;
@@ -42,11 +40,13 @@ export interface LedgerQueries {
   gasSchedule(): GasSchedule | undefined;
   /** The counted work of the last block that this ledger has executed since it was opened or restored. */
   work(): BlockWork;
+  /** GW11: the gas that the operations of an open transaction need now. Undefined before revision 1. */
+  estimateGas(transaction: ParsedTransaction): GasEstimate | undefined;
 }
 
 /** `current` returns the state after the last executed block, which a restore replaces. */
 export function createLedgerQueries(
-  current: () => { readonly state: LedgerState; readonly root: StateRoot; readonly meter: FeeMeter; readonly work: BlockWork },
+  current: () => { readonly state: LedgerState; readonly root: StateRoot; readonly meter: FeeMeter; readonly executor: BlockExecutor },
   feeAsset: number,
 ): LedgerQueries {
   return {
@@ -69,11 +69,9 @@ export function createLedgerQueries(
     },
     historyEdge: () => current().state.history?.edge(),
     tariff: () => current().meter.reading,
-    gasSchedule() {
-      const { meter, state } = current();
-      return meter.isPriced ? { weights: meter.weightList, recordsMovements: state.accounts.journal !== undefined } : undefined;
-    },
-    work: () => current().work,
+    gasSchedule: () => current().meter.schedule,
+    work: () => current().executor.work,
+    estimateGas: (transaction) => estimateGas(transaction, current().executor.terms, current().executor.runtime),
     tableSizes: () => current().state.tableSizes(),
   };
 }

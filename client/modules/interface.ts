@@ -27,7 +27,8 @@ export interface OperationOptions extends WaitOptions, FeeOptions {
    *  up to 555 if it is not sealed. */
   readonly expiresAfter?: number | undefined;
   /** Is awaited before the transaction is submitted. Store `bytes` here, and pass them to `resume` after a crash. It is called again, with
-   *  the same nonce, if no node took the transaction because its offer was too low. */
+   *  the same nonce, if no node took the transaction because its offer was too low, and with a new nonce after the
+   *  transaction has failed for too little gas. */
   readonly onSigned?: ((transaction: PreparedTransaction) => unknown) | undefined;
 }
 

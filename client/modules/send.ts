@@ -12,6 +12,7 @@ import { createSender, type Draft, EXPIRES_AFTER, FOLLOW_PAUSES, type Sender } f
 import { type Failure, fail, unanswered, withAdvice } from "./failures.ts";
 import type { ModuleOperation, OperationResult, TransactionOptions, WaitOptions } from "./interface.ts";
 import { createLimiter } from "./limiter.ts";
+import { sendWithGas } from "./more_gas.ts";
 import type { Node } from "./nodes.ts";
 import { createRelay, EXPIRES_AFTER_MAX } from "./relay.ts";
 import { executedResult, type Naming, type Outcome, proveResult, whyUnfinished } from "./results.ts";
@@ -83,6 +84,21 @@ export function createTransactions(session: Session): Transactions {
     return isAboveCap ? { ...result, advice: `${fail("feeAboveCap").advice} ${result.advice}` } : result;
   }
 
+  function sendEncoded({ slots, ...rest }: EncodedOperations, given: TransactionOptions): Promise<OperationResult> {
+    let last: PreparedTransaction | undefined;
+    const onFollowed = (transaction: PreparedTransaction): void => {
+      last = transaction;
+      given.onFollowed?.(transaction);
+    };
+    const options = { ...given, onFollowed };
+    async function send(own: readonly Operation[]): Promise<OperationResult> {
+      const encoded = { ...rest, slots: own };
+      return submit(await draftAwake({ session, senders, encoded, options }, wake), encoded, options);
+    }
+    const how = { parts: rest.parts, codes: given.codes, signal: given.signal, wasSent: true };
+    return sendWithGas({ session, slots, options, send, prove: () => awaitResult(session, last as PreparedTransaction, how) });
+  }
+
   function noteFollowed(how: Sent, { onFollowed }: Pick<TransactionOptions, "onFollowed">): Following["onFollowed"] {
     return ({ transaction, earlier }) => {
       sentWith.set(transaction, { ...how, earlier });
@@ -101,8 +117,7 @@ export function createTransactions(session: Session): Transactions {
         return notSent(fail("badInput", "`nonce` must be a whole number from 0 to 2^53 - 1."));
       const encoded = encodeOperations(operations, { isAtomic: atomic });
       if (!encoded.ok) return notSent(encoded);
-      const run = async () => submit(await draftAwake({ session, senders, encoded, options }, wake), encoded, options);
-      return (urgent ? inUrgentTurn : inTurn)(run);
+      return (urgent ? inUrgentTurn : inTurn)(() => sendEncoded(encoded, options));
     },
     async resume(given, options) {
       const bytes = given instanceof Uint8Array ? given : given?.bytes;
@@ -169,6 +184,7 @@ async function draftAt(
     feeCap: options.feeCap,
     nextNonce: options.nextNonce,
     nonce: options.nonce,
+    isRepeated: true,
   });
   if ("type" in draft) return withAdvice(draft);
   if ((draft.isSenderOpen || options.nextNonce !== undefined) && signal?.aborted !== true) return { ok: true, draft };

@@ -1,5 +1,6 @@
 /** Turns operations of modules into the slots of one transaction. */
 
+import { GAS_KIND } from "../../types/fees/work.ts";
 import type { Layout, ModuleApi, Values } from "../../types/modules/declaration.ts";
 import { encodePayload } from "../../types/modules/layout.ts";
 import { encodeLongOperation } from "../../types/modules/long_operation.ts";
@@ -28,7 +29,9 @@ export function encodeOperations(
     const own = "api" in operation ? slotsOf(operation) : [operation];
     if (!Array.isArray(own)) return own;
     parts.push({ first: slots.length, api: "api" in operation ? operation.api : undefined });
-    const isLinked = isAtomic && index < operations.length - 1;
+    const next = operations[index + 1];
+    // GW3: an operation that must be alone cannot be linked to its gas slot.
+    const isLinked = isAtomic && next !== undefined && ("api" in next || next.kind !== GAS_KIND || index < operations.length - 2);
     slots.push(
       ...own.map((slot, at) => (isLinked && at === own.length - 1 ? { ...slot, flags: slot.flags | OPERATION_FLAG_LINKED } : slot)),
     );

@@ -4,7 +4,7 @@
 
 import type { OfferRule, Refusal } from "../../types/application.ts";
 import { assert } from "../../types/assert.ts";
-import { declaredWeightsOf, gasOfSlots, type OperationWeight, type Weights, weightsOf } from "../../types/fees/gas.ts";
+import { declaredWeightsOf, type GasSchedule, gasOfSlots, type OperationWeight, type Weights, weightsOf } from "../../types/fees/gas.ts";
 import {
   BLOCK_GAS_MAX,
   type BlockUse,
@@ -104,6 +104,11 @@ export class FeeMeter {
   /** Undefined on a chain with fixed fees. */
   get reading(): TariffReading | undefined {
     return this.#tariff && { ...this.#tariff, weights: this.weightList, use: this.#lastUse, handlerGas: this.#lastHandlerGas };
+  }
+
+  /** GW1: undefined before revision 1. */
+  get schedule(): GasSchedule | undefined {
+    return this.isPriced ? { weights: this.weightList, recordsMovements: this.#parts.state.accounts.journal !== undefined } : undefined;
   }
 
   /** Forgets what dry runs have counted. */

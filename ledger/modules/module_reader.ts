@@ -4,6 +4,7 @@ import type { Values } from "../../types/modules/declaration.ts";
 import { MODULE_CODES } from "../../types/modules/result_codes.ts";
 import { moduleAccountOf } from "../../types/modules/table_layout.ts";
 import { describeCode } from "../../types/transactions/result_codes.ts";
+import type { FeeMeter } from "../fees/fee_meter.ts";
 import type { LedgerState } from "../ledger_state.ts";
 import { findPlacementError } from "../upgrades/activation.ts";
 import { withAllVersions } from "../upgrades/known_modules.ts";
@@ -18,6 +19,7 @@ interface Parts {
   readonly state: LedgerState;
   readonly runtime: ModuleRuntime;
   readonly upgrades: Upgrades;
+  readonly meter: Pick<FeeMeter, "schedule">;
 }
 
 /** `current` gives the parts as they are now, so the reader stays valid across a restore. */
@@ -39,6 +41,9 @@ export function createModulesReader(current: () => Parts): ModulesReader {
           ? []
           : [{ api, fromHeight: configured.fromHeight }],
       );
+    },
+    get gasSchedule() {
+      return current().meter.schedule;
     },
     get upgrades() {
       const { state, upgrades } = current();

@@ -1,5 +1,6 @@
 /** What a node reads of declared modules and upgrade plans, between blocks: `ledger.modules`, and `modules` of `ledger.query("frozenState")`. */
 
+import type { GasSchedule } from "../../types/fees/gas.ts";
 import type { AccountId } from "../../types/ids.ts";
 import type { ModuleApi, Values } from "../../types/modules/declaration.ts";
 import type { PlanCodeName } from "../../types/modules/result_codes.ts";
@@ -17,6 +18,8 @@ export interface ModulesReader {
   readonly upgrades: UpgradeStatus;
   /** RV1. */
   readonly revision: number;
+  /** GW1: undefined before revision 1. */
+  readonly gasSchedule: GasSchedule | undefined;
   /** What submitting the plan in the next block would return. Until the first plan is accepted a receipt says only `unknownKind`. */
   checkPlan(signed: SignedPlan): "ok" | PlanCodeName;
   /** UP9: why a plan that names this module would be dropped at this height, whatever its handlers do. The node must have the module. */

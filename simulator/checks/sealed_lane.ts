@@ -6,6 +6,7 @@ import type { Block } from "../../types/blocks/block.ts";
 import { compareBytes } from "../../types/bytes.ts";
 import { hashToBytes } from "../../types/codec.ts";
 import { ZERO_HASH } from "../../types/ids.ts";
+import { changesOf } from "../../types/revisions.ts";
 import { type InclusionList, listSigningBytes } from "../../types/sealing/inclusion_list.ts";
 import type { FactOf } from "../trace/facts.ts";
 import { RecentMap } from "../trace/recent_map.ts";
@@ -17,6 +18,7 @@ import { holderOf, holdersOf, validatorIndexOf } from "./sets.ts";
 import { accuserOf, brief } from "./violations.ts";
 import { wipedBy } from "./wiped.ts";
 
+const PRICED_LANE_MAX = 512;
 const accuse = accuserOf("sealedLane", "safety");
 /** Limits copied from the documentation, not imported from the product. */
 const UNOPENED_MAX = 16;
@@ -102,7 +104,10 @@ export function createSealedLaneChecker(
   function findLaneError(block: Block, seen: SealedBlock): string | undefined {
     const { header, lists, transactions } = block;
     const below = blocks.chainOf(header.parentHash, EXPIRY_HEIGHTS_MAX);
-    const lane = laneAgain({ height: header.height, rules: header.rules, lists, below, threshold: count - quorum + 1 });
+    const whole = laneAgain({ height: header.height, rules: header.rules, lists, below, threshold: count - quorum + 1 });
+    // GW7. A chain that began without the bound may have got it by a plan.
+    const isBounded = changesOf(cluster.revision ?? 0).pricedWork || seen.lane.length === PRICED_LANE_MAX;
+    const lane = isBounded ? whole.slice(0, PRICED_LANE_MAX) : whole;
     const differs = lane.length !== seen.lane.length || lane.some((id, index) => id !== seen.lane[index]);
     if (differs) return `has the lane ${seen.lane.map(brief).join(" ")} instead of ${lane.map(brief).join(" ")}`;
     const { hashes } = bodyOf(block);

@@ -3,6 +3,7 @@
 import type { Mutant } from "../mutants/mutant.ts";
 import { DEPOSIT_BUGS } from "./deposit_mutants.ts";
 import { REVISION_BUGS } from "./revision_mutants.ts";
+import { WORK_BUGS } from "./work_mutants.ts";
 
 const ENTRIES = "ledger/modules/entry_store.ts";
 const FRAME = "ledger/modules/frame.ts";
@@ -220,4 +221,7 @@ const BUGS: readonly Omit<Mutant, "class">[] = [
   },
 ];
 
-export const KERNEL_MUTANTS: readonly Mutant[] = [...BUGS, ...REVISION_BUGS, ...DEPOSIT_BUGS].map((bug) => ({ ...bug, class: "kernel" }));
+export const KERNEL_MUTANTS: readonly Mutant[] = [...BUGS, ...REVISION_BUGS, ...DEPOSIT_BUGS, ...WORK_BUGS].map((bug) => ({
+  ...bug,
+  class: "kernel",
+}));

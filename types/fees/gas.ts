@@ -15,6 +15,12 @@ export interface OperationWeight {
   readonly gas: number;
 }
 
+export interface GasSchedule {
+  readonly weights: readonly OperationWeight[];
+  /** GW4: whether a movement of money may cost work. */
+  readonly recordsMovements: boolean;
+}
+
 export interface Weights {
   /** Every slot has 1 gas. */
   readonly isFlat: boolean;

@@ -3,7 +3,7 @@
 import { defineRoute, type ResponseOf } from "../rpc/route.ts";
 import { height } from "../rpc/values.ts";
 import { t } from "../schema/index.ts";
-import type { OperationWeight } from "./gas.ts";
+import type { GasSchedule } from "./gas.ts";
 import { fixedPrices, perDimension } from "./prices.ts";
 import { MOVEMENT_WORK, WORK_BASE, WORK_PER_GAS } from "./work.ts";
 
@@ -50,8 +50,7 @@ export const feesRoute = defineRoute({
 export type FeeQuote = ResponseOf<typeof feesRoute>;
 
 /** GW1: the fields of a quote on a chain with priced work. */
-export function gasFieldsOf(schedule: { readonly weights: readonly OperationWeight[]; readonly recordsMovements: boolean }) {
-  const { weights, recordsMovements } = schedule;
+export function gasFieldsOf({ weights, recordsMovements }: GasSchedule) {
   return {
     isDynamic: true,
     weights: weights.slice(0, WEIGHTS_MAX),
@@ -66,3 +65,28 @@ export function fixedQuoteOf(parameters: Parameters<typeof fixedPrices>[0], heig
   const prices = { floors: fixed, prices: fixed, lowest: fixed, advised: fixed, advisedSealed: fixed };
   return { height, isDynamic: false, ...prices, targets: zeros, excess: zeros, use: zeros, weights: [] };
 }
+
+export const gasRoute = defineRoute({
+  method: "POST",
+  path: "/v1/gas",
+  summary: "The gas that a transaction's operations need in the present state. Nothing is submitted",
+  body: {
+    "application/octet-stream": {
+      type: "string",
+      format: "binary",
+      description: "An open SignedTransaction. Only its sender and operations are read, so leave the signature zero.",
+    },
+  },
+  response: t
+    .object({
+      gas: whole.describe("what the operations have"),
+      gasNeeded: whole.describe("what they need, and at least `gas`; a gas slot adds the difference"),
+      isComplete: t.bool.describe("false: the sender has no account, or they need more than the 32,768 gas that a node tries out"),
+    })
+    .named("GasEstimate"),
+  errors: {
+    tooLarge: "the body exceeds its limit",
+    notFound: "the chain is at revision 0, or its application is no ledger",
+    busy: "queries and estimates have used their share of the node's time",
+  },
+});

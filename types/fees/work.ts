@@ -15,15 +15,16 @@ export const GAS_DEFAULT = 128;
 export const PLAN_GAS = 1_024;
 /** GW7. */
 export const BUNDLE_GAS_MAX = 16_384;
+export const LANE_SEALED_MAX = 512;
 /** GW7: what an open transaction takes of a block's gas beside its own, for its signature and WORK_BASE. */
 export const TRANSACTION_GAS = (SIGNATURE_WORK + WORK_BASE) / WORK_PER_GAS;
 
 /** GW10: the work of all transactions of a block, and of the hooks of all built-in modules. */
 export const BLOCK_WORK_MAX = 2 ** 20 + 2 ** 18;
 export const BLOCK_HOOK_WORK_MAX = 2 ** 19;
-/** GW10: what a block is charged for 64 bytes of a transaction, for decrypting a sealed one, and for a gas of fuel that was burnt. */
+/** GW10: what a block is charged for 64 bytes of a transaction, for checking and decrypting a sealed one, and for a gas of fuel that was burnt. */
 export const SLOT_WORK = 2;
-export const OPENING_WORK = 192;
+export const OPENING_WORK = 1_024;
 export const FUEL_GAS_WORK = 4;
 
 /** GW3: the kind of a gas slot. It is not among OPERATION_KINDS, whose names the parameter `weights` accepts at every revision. */
@@ -38,3 +39,15 @@ export function gasSlot(gas: number): Operation {
 
 /** GW2: the least gas whose allowance covers this work. */
 export const gasForWork = (work: number): number => Math.max(0, Math.ceil((work - WORK_BASE) / WORK_PER_GAS));
+
+/** GW11: the most gas that a node tries out. */
+export const ESTIMATE_GAS_MAX = 32_768;
+
+export interface GasEstimate {
+  /** What the operations have. */
+  readonly gas: number;
+  /** What they need in the present state, and at least `gas`. */
+  readonly gasNeeded: number;
+  /** False: the sender could not send them, or they need more than ESTIMATE_GAS_MAX. */
+  readonly isComplete: boolean;
+}

@@ -35,8 +35,8 @@ export const MODULE_CODE_DESCRIPTIONS: Readonly<Record<ModuleCodeName, { readonl
   },
   vetoed: { meaning: "A module of this chain does not admit the operation.", advice: "See the rules of the chain's modules." },
   workExceeded: {
-    meaning: "The operation takes more work or emits more events than allowed.",
-    advice: "Split it into smaller operations, or send it again later.",
+    meaning: "The operation takes more work than its transaction's gas buys, or than the block has left.",
+    advice: "Add a gas slot with what POST /v1/gas says is needed, split it, or send it again later.",
   },
   tableFull: { meaning: "A table of the module holds no more entries.", advice: "Try again when entries have been deleted." },
   handlerFailed: {

@@ -102,8 +102,8 @@ export const TRANSACTION_CODE_DESCRIPTIONS: Readonly<Record<TransactionCodeName,
   ),
   contentMalformed: describe("The fee is paid; the content is no list of operations.", "Seal again with the encoding of this version."),
   gasLimitExceeded: describe(
-    "The fee is paid; the content has more operations than the gas limit.",
-    "Seal again with a gas limit of at least the number of operations.",
+    "The content has more operations than its gas limit, or more gas than its fee or its lane covers. A sealed one has paid its fee.",
+    "Seal again with a gas limit of at least the number of operations and a fee for their gas, or send it open.",
   ),
   returned: describe(
     "The fee is paid; the validators had lost the key and could not open it. Nothing of it was done, and nobody has read it.",

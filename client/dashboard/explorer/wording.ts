@@ -50,6 +50,8 @@ export function wordingOf(operation: Operation, units: Units): Wording {
       const bond = units.amountText(units.feeAsset, amount);
       return worded(`Builder registration with a bond of ${bond}`, `Registered as a builder, bonding ${bond}`, "with fees going to");
     }
+    case "gas":
+      return worded("Additional gas", "Paid for additional gas");
     case "builderUnbond":
       return worded("Unbonding of the builder", "Started unbonding as a builder");
     case "builderWithdraw":

@@ -146,7 +146,8 @@ function validateBody(context: Context, body: Body): BodyVerdict {
   const root = validateRoot(context, body);
   if (root !== "valid") return root;
   if (isBranchAwaited(context, body)) return "later";
-  if (!isEndRight(context, header) || !isLaneRight(context.sealing, body)) return "invalid";
+  const changes = context.application.query("changesAt", header.executedHeight);
+  if (!isEndRight(context, header) || !isLaneRight(context.sealing, body, changes)) return "invalid";
   const built = validateBid(context, body);
   if (built !== "valid") return built === "unknown" ? "skipped" : built;
   return fitsBlockGas(context.blocks.execution.gasCounterAt(header.executedHeight), body.transactions) ? "valid" : "tooMuchGas";

@@ -62,7 +62,7 @@ export function buildBlock(context: Context, effect: BuildEffect, author: Author
     return;
   }
   const { keyId, ...position } = executed;
-  const lane = needsLists({ height: effect.height, ...executed }) ? sealedLane(context, effect) : EMPTY_LANE;
+  const lane = needsLists({ height: effect.height, ...executed }) ? sealedLane(context, effect, executed.executedHeight) : EMPTY_LANE;
   if (lane === undefined) return;
   // If the ancestors' contents are unknown, their transactions could be ordered twice.
   const isTail = executed.end !== undefined && executed.end.closingHash !== ZERO_HASH;
@@ -161,7 +161,7 @@ function multipleToName(
 }
 
 /** SL2: n − f lists all of whose entries we hold, and the lane that follows from them. Undefined: too few, or a block below is not here yet; the build waits. */
-function sealedLane(context: Context, effect: BuildEffect): SealedLane | undefined {
+function sealedLane(context: Context, effect: BuildEffect, executedHeight: Height): SealedLane | undefined {
   const { sealing } = context;
   assert(sealing !== undefined, "a chain without sealing has no key");
   const { view, height, rules, parentHash } = effect;
@@ -175,7 +175,8 @@ function sealedLane(context: Context, effect: BuildEffect): SealedLane | undefin
     askForMissing(context, sealing, view);
     return undefined;
   }
-  const { lane } = sealing.lanes.laneOver(parentHash, { height, rules, lists });
+  const changes = context.application.query("changesAt", executedHeight);
+  const { lane } = sealing.lanes.laneOver(parentHash, { height, rules, lists, changes });
   const transactions = lane.map(({ id }) => {
     const transaction = findListed(context, id);
     assert(transaction !== undefined, "lists count only when all of their entries are held");

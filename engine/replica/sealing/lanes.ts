@@ -9,8 +9,10 @@ import { listsRootOf } from "../../../crypto/hashes.ts";
 import { assert } from "../../../types/assert.ts";
 import type { BlockHeader } from "../../../types/blocks/block.ts";
 import { hashToBytes } from "../../../types/codec.ts";
+import { LANE_SEALED_MAX } from "../../../types/fees/work.ts";
 import type { BlockHash, Height, TransactionHash } from "../../../types/ids.ts";
 import { BLOCK_SEALED_MAX, LISTED_BLOCKS_MAX, SEALED_EXPIRY_HEIGHTS_MAX, SEALED_LANE_BYTES_MAX } from "../../../types/limits.ts";
+import type { Changes } from "../../../types/revisions.ts";
 import type { InclusionList } from "../../../types/sealing/inclusion_list.ts";
 import { type FirstListed, leftoversOf, orderSealedLane, type SealedLaneOrder } from "../../sealing/lane.ts";
 
@@ -30,10 +32,10 @@ export interface Lanes {
   note(block: LaneBlock): void;
   /** Did `parentHash` or one of the SEALED_EXPIRY_HEIGHTS_MAX − 1 blocks below it order the id? */
   isOrdered(parentHash: BlockHash, id: TransactionHash): boolean;
-  /** The lane of a child of `parentHash`, which must be known, with these lists. */
+  /** The lane of a child of `parentHash`, which must be known, with these lists. `changes` are those at its executed height (RV3). */
   laneOver(
     parentHash: BlockHash,
-    child: Pick<BlockHeader, "height" | "rules"> & { readonly lists: readonly InclusionList[] },
+    child: Pick<BlockHeader, "height" | "rules"> & { readonly lists: readonly InclusionList[]; readonly changes?: Changes },
   ): SealedLaneOrder;
   /** Advances to the next executed block and forgets what is older than the window. Pruning waits for execution because lanes may need
    *  validating until then. */
@@ -53,6 +55,8 @@ interface LaneNode {
 
 const NOTHING_LISTED: FirstListed = new Map();
 const CAPACITY = { count: BLOCK_SEALED_MAX, bytes: SEALED_LANE_BYTES_MAX } as const;
+/** GW7. */
+const PRICED_CAPACITY = { ...CAPACITY, count: LANE_SEALED_MAX } as const;
 
 /** `threshold` is f + 1. `executed`: the last LANE_MEMORY_BLOCKS executed blocks, ascending. `head`: the last of them, or genesis. */
 export function createLanes(options: {
@@ -136,7 +140,7 @@ export function createLanes(options: {
   return {
     note,
     isOrdered,
-    laneOver(parentHash, { height, rules, lists }) {
+    laneOver(parentHash, { height, rules, lists, changes }) {
       assert(parentHash === base || nodes.has(parentHash), "a block is added to the lanes only after its ancestors");
       return orderSealedLane({
         lists,
@@ -144,7 +148,7 @@ export function createLanes(options: {
         threshold,
         isOrdered: (id) => isOrdered(parentHash, id),
         firstListed: nodes.get(parentHash)?.leftovers ?? NOTHING_LISTED,
-        capacity: CAPACITY,
+        capacity: changes?.pricedWork === true ? PRICED_CAPACITY : CAPACITY,
         lot: rules === 1 ? undefined : hashToBytes(listsRootOf(lists)),
       });
     },

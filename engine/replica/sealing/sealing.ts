@@ -14,6 +14,7 @@ import { fromHex } from "../../../types/bytes.ts";
 import type { Sequence } from "../../../types/collections/sequence.ts";
 import { type BlockHash, type Height, type TransactionHash, type ValidatorIndex, View, ZERO_HASH } from "../../../types/ids.ts";
 import { UNOPENED_BLOCKS_MAX } from "../../../types/limits.ts";
+import type { Changes } from "../../../types/revisions.ts";
 import { entryOf, isSameEntry, type ListEntry } from "../../../types/sealing/envelope.ts";
 import { type InclusionList, listSigningBytes } from "../../../types/sealing/inclusion_list.ts";
 import type { KeyId, SealingSuite } from "../../../types/sealing/sealing.ts";
@@ -207,7 +208,7 @@ export function needsLists(header: Pick<BlockHeader, "keyId" | "height" | "execu
 }
 
 /** Checks SL1 and SL2 for a complete body whose executed height we have reached. */
-export function isLaneRight(sealing: Sealing | undefined, body: Body): boolean {
+export function isLaneRight(sealing: Sealing | undefined, body: Body, changes: Changes): boolean {
   const { header, lists, transactionHashes } = body.proposal;
   if (header.keyId !== keyIdFor(sealing, header)) return false;
   if (!needsLists(header)) return lists.length === 0 && header.sealedCount === 0;
@@ -217,7 +218,7 @@ export function isLaneRight(sealing: Sealing | undefined, body: Body): boolean {
   // What we built ourselves is made of lists that were verified when they came.
   const verify = body.from.type === "self" ? () => true : verifyList;
   if (validateLists({ lists, view, epoch: domain.epoch, quorumCount, validatorCount, verify }) !== undefined) return false;
-  const { lane } = lanes.laneOver(parentHash, { height, rules, lists });
+  const { lane } = lanes.laneOver(parentHash, { height, rules, lists, changes });
   if (lane.length !== header.sealedCount) return false;
   return lane.every((entry, index) => transactionHashes.at(index) === entry.id && isEntryTrue(body, index, { entry, keyId }));
 }

@@ -17,7 +17,9 @@ export const node: NodeModule<FeesService> = {
     serve(feesRoute, () => (view.core.declared === undefined ? failureResponse(NO_FEES) : responseOf(view))),
     serveForecast(() => view.service?.tariff && view.service.forecast),
   ],
-  status: { read: ({ service }) => ((service?.tariff ?? service?.schedule) === undefined ? {} : { hasDynamicFees: true }) },
+  status: {
+    read: ({ core, service }) => ((service?.tariff ?? core.declared?.gasSchedule) === undefined ? {} : { hasDynamicFees: true }),
+  },
   addMetrics({ gauge, counter }, view) {
     const byDimension = (read: (service: FeesService) => PerDimension | undefined) => () => {
       const values = view.service?.tariff && read(view.service);
@@ -40,7 +42,8 @@ export const node: NodeModule<FeesService> = {
 function responseOf({ core, service }: ModuleView<FeesService>): ResponseOf<typeof feesRoute> {
   const height = core.replica.executedHeight;
   const tariff = service?.tariff;
-  const schedule = service?.schedule;
+  // The service runs only while the module is active, and gas is declared without it too.
+  const schedule = core.declared?.gasSchedule;
   const gas = schedule && gasFieldsOf(schedule);
   // GW1: released SDKs follow a quote's weights only if it is dynamic.
   if (service === undefined || tariff === undefined)

@@ -1,7 +1,6 @@
 /** The fees in a running node: the paid use of the last seconds, its forecast, and the advice that follows from them (FE10). */
 
 import type { TariffReading } from "../../../ledger/fees/tariff.ts";
-import type { GasSchedule } from "../../../ledger/queries.ts";
 import type { ModuleService, ServiceContext } from "../../../node/modules/service.ts";
 import { FEE_DIMENSIONS, type PerDimension, perDimension, pricesAhead, USE_SCALE } from "../../../types/fees/prices.ts";
 import { ADVICE_AHEAD_MS } from "../../../types/fees/routes.ts";
@@ -14,8 +13,6 @@ const FORECAST_STEP_MS = 1_000;
 export interface FeesService extends ModuleService {
   /** Undefined until the module is active. */
   readonly tariff: TariffReading | undefined;
-  /** Undefined before revision 1. */
-  readonly schedule: GasSchedule | undefined;
   /** Paid use per second, over the last seconds. */
   readonly recentUse: PerDimension;
   /** Paid use since this process started, in whole units. */
@@ -34,9 +31,6 @@ export function startFees({ ledger, forecastStepMs = FORECAST_STEP_MS }: Pick<Se
   return {
     get tariff() {
       return ledger.query("tariff");
-    },
-    get schedule() {
-      return ledger.query("gasSchedule");
     },
     recentUse: recent,
     totalUse: total,

@@ -9,6 +9,7 @@ import { badRequest, busy, failureResponse, notFound, type RpcFailure } from "..
 import { type ServedRoute, serve } from "../http/serve.ts";
 import type { ModulesCore } from "./core.ts";
 import { serveDeposits } from "./deposits.ts";
+import { serveGas } from "./gas.ts";
 import { upgradeRoutes } from "./upgrades.ts";
 
 /** One version of a module. Its handlers run only while it is the active one. */
@@ -25,7 +26,7 @@ export function moduleRoutes(core: ModulesCore): ServedRoute[] {
   const routes = declared.flatMap((api) => routesOfVersion(api, core));
   const isOwn = ({ route }: ServedRoute): boolean => ownPaths.has(route.path);
   // An application may have had the path of the deposits before the node did.
-  return [...upgradeRoutes(core), ...routes.filter((each) => !isOwn(each)), ...routes.filter(isOwn), serveDeposits(core)];
+  return [...upgradeRoutes(core), ...routes.filter((each) => !isOwn(each)), ...routes.filter(isOwn), serveDeposits(core), serveGas(core)];
 }
 
 function routesOfVersion(api: ModuleApi, core: ModulesCore): ServedRoute[] {

@@ -2,6 +2,7 @@
 
 import { declarationHashOf } from "../../../crypto/table_proof.ts";
 import { toHex } from "../../../types/bytes.ts";
+import { gasRoute } from "../../../types/fees/routes.ts";
 import { Height } from "../../../types/ids.ts";
 import type { ModuleApi } from "../../../types/modules/declaration.ts";
 import { declarationToJson } from "../../../types/modules/declaration_json.ts";
@@ -15,7 +16,7 @@ import { badRequest, failureResponse, notFound } from "../http/errors.ts";
 import { type ServedRoute, serve } from "../http/serve.ts";
 import type { ModulesCore } from "./core.ts";
 
-export const ROUTES_WITHOUT_LEDGER: readonly ServedRoute[] = [modulesRoute, planCheckRoute, depositsRoute].map((route) =>
+export const ROUTES_WITHOUT_LEDGER: readonly ServedRoute[] = [modulesRoute, planCheckRoute, depositsRoute, gasRoute].map((route) =>
   serve(route, () => failureResponse(notFound("this chain has no modules", 'only the application "ledger" runs them'))),
 );
 

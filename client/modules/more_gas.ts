@@ -1,0 +1,59 @@
+/** GW12: after `workExceeded`, finds the gas that is missing, and whether the operations may be sent again. */
+
+import { GAS_KIND, gasSlot } from "../../types/fees/work.ts";
+import { MODULE_CODES } from "../../types/modules/result_codes.ts";
+import { OPERATION_CODES } from "../../types/transactions/result_codes.ts";
+import type { Operation } from "../../types/transactions/transaction.ts";
+import { canTakeGasSlot, estimateGas, extraGasOf } from "../gas.ts";
+import { unanswered } from "./failures.ts";
+import type { OperationResult, TransactionOptions } from "./interface.ts";
+import type { Session } from "./session.ts";
+
+/** How often the operations are sent again. */
+const REPEATS_MAX = 2;
+
+interface Sending {
+  readonly session: Session;
+  readonly slots: readonly Operation[];
+  readonly options: TransactionOptions;
+  /** Sends these slots with a new nonce. */
+  send(slots: readonly Operation[]): Promise<OperationResult>;
+  /** Proves the result of what `send` has sent last. */
+  prove(): Promise<OperationResult>;
+}
+
+export async function sendWithGas(sending: Sending): Promise<OperationResult> {
+  const { session, slots, options } = sending;
+  const isFeeFixed = (options.fee ?? session.options.fee ?? "advised") !== "advised";
+  const mayRepeat = options.nonce === undefined && options.urgent !== true && !isFeeFixed && canTakeGasSlot(slots, { isSealed: true });
+  let result = await sending.send(slots);
+  for (let repeats = 0; ; repeats++) {
+    if (result.type !== "executed" || result.ok || !result.status.operationCodes.includes(MODULE_CODES.workExceeded)) return result;
+    const codes = result.status.operationCodes;
+    const undone = slots.filter(({ kind }, at) => kind !== GAS_KIND && codes[at] !== OPERATION_CODES.ok);
+    const estimate = await estimateAt(session, undone, options.signal);
+    const extra = estimate === undefined ? 0 : extraGasOf(estimate);
+    if (estimate === undefined || extra === 0) return result;
+    const needs = `The operations that failed need ${estimate.isComplete ? "" : "more than "}${estimate.gasNeeded} gas, and have ${estimate.gas}.`;
+    const advice = `${needs} ${estimate.isComplete ? `Send them again with gasSlot(${extra}) as the last operation.` : "Split them."}`;
+    if (!mayRepeat || !estimate.isComplete || undone.length < slots.length || repeats === REPEATS_MAX) return { ...result, advice };
+    // A node that only claims the failure could have the operations run twice.
+    const proven: OperationResult = result.proven === "result" ? result : await sending.prove();
+    if (proven.type !== "executed" || proven.ok) return proven;
+    const hasNoneRun = slots.every((_, at) => proven.status.operationCodes[at] !== OPERATION_CODES.ok);
+    if (proven.proven !== "result" || !hasNoneRun) return { ...proven, advice };
+    const again = await sending.send([...slots, gasSlot(extra)]);
+    result = again.type === "notSent" ? { ...proven, advice: `${advice} That was not possible (${again.reason}).` } : again;
+    if (again.type === "notSent") return result;
+  }
+}
+
+/** A transaction that was executed is public, so this reveals nothing. Undefined: no node has given an estimate. */
+async function estimateAt({ nodes, signer }: Session, operations: readonly Operation[], signal: AbortSignal | undefined) {
+  if (signer === undefined || operations.length === 0) return undefined;
+  const answer = await nodes.ask(async ({ rpc, chain: { chainId } }) => {
+    const estimate = await estimateGas({ rpc, chainId, sender: signer.id, operations, signal });
+    return estimate.ok ? estimate : unanswered(estimate.failure);
+  }, signal);
+  return answer.ok ? answer.value : undefined;
+}

@@ -1,0 +1,59 @@
+/** When the SDK adds a gas slot, with a node that answers as the test says. test/released/priced_work.test.ts has a real one. */
+
+import t from "tap";
+import { withGas } from "../../client/gas.ts";
+import { linked, transfer } from "../../client/index.ts";
+import { sendWithGas } from "../../client/modules/more_gas.ts";
+import { gasSlot } from "../../types/fees/work.ts";
+
+const ID = "1".repeat(64);
+const payments = (count) => new Array(count).fill(transfer({ to: ID, asset: 1, amount: 1n }));
+const rpcOf = (asked) => ({ call: async () => asked.push(1) && { ok: true, value: { gas: 10, gasNeeded: 40, isComplete: true } } });
+const executed = (operationCodes, proven = "result") => {
+  const ok = operationCodes.every((code) => code === 0);
+  return { type: "executed", ok, proven, advice: "", status: { operationCodes } };
+};
+const [OK, LINKED, EXCEEDED] = [0, 1, 92];
+
+t.test("GW12: before sending, a node is asked only about open batches that may need more gas", async (t) => {
+  const quote = { weights: [], work: { perGas: 8, base: 64, perMovement: 20 } };
+  const cases = [
+    ["three transfers fit", payments(3), {}, [undefined, 0]],
+    ["an open batch", payments(10), {}, [40, 1]],
+    ["no movement is recorded", payments(10), { quote: { ...quote, work: { perMovement: 0 } } }, [undefined, 0]],
+    ["revision 0", payments(10), { quote: { weights: [] } }, [undefined, 0]],
+    ["the caller's own gas slot", [...payments(10), gasSlot(5)], {}, [5, 0]],
+    ["a sealed batch that can be sent again", linked(payments(10)), { isSealed: true }, [undefined, 0]],
+    ["a sealed batch of which a part could run", payments(10), { isSealed: true }, [27, 0]],
+    ["a sealed batch that is sent once", linked(payments(10)), { isSealed: true, isSentOnce: true }, [27, 0]],
+  ];
+  for (const [what, operations, how, wanted] of cases) {
+    const asked = [];
+    const request = { rpc: rpcOf(asked), chainId: ID, sender: ID, operations };
+    const slots = await withGas(request, { quote, isSealed: false, isSentOnce: false, ...how });
+    t.same([slots.find(({ kind }) => kind === 12)?.index, asked.length], wanted, what);
+  }
+});
+
+t.test("GW12: operations are sent again only if it is proven that none of them ran", async (t) => {
+  const failed = [LINKED, EXCEEDED];
+  const cases = [
+    ["none ran", [executed(failed), executed([OK, OK, OK])], undefined, {}, [true, [2, 3]]],
+    ["one ran", [executed([OK, EXCEEDED])], undefined, {}, [false, [2]]],
+    ["the nonce is the caller's", [executed(failed)], undefined, { nonce: 7 }, [false, [2]]],
+    ["the fee is the caller's", [executed(failed)], undefined, { fee: 9n }, [false, [2]]],
+    ["proven afterwards", [executed(failed, "none"), executed([OK, OK, OK])], executed(failed), {}, [true, [2, 3]]],
+    ["the node has lied", [executed(failed, "none"), executed([OK, OK, OK])], executed([OK, OK]), {}, [true, [2]]],
+    ["only inclusion is proven", [executed(failed, "inclusion")], executed(failed, "inclusion"), {}, [false, [2]]],
+    ["it never fits", [1, 2, 3, 4].map(() => executed(failed)), undefined, {}, [false, [2, 3, 3]]],
+  ];
+  for (const [what, results, proven, options, wanted] of cases) {
+    const sent = [];
+    const nodes = { ask: (question) => question({ rpc: rpcOf([]), chain: { chainId: ID } }) };
+    const session = { options: {}, signer: { id: ID }, nodes };
+    const send = async ({ length }) => results[sent.push(length) - 1];
+    const result = await sendWithGas({ session, slots: linked(payments(2)), options, send, prove: async () => proven });
+    t.same([result.ok, sent], wanted, what);
+    if (!result.ok) t.match(result.advice, /need 40 gas, and have 10\. Send them again with gasSlot\(40\)/);
+  }
+});
