@@ -1,7 +1,8 @@
 /** MK50: what a module tells the kernel about the money in its account. Loads in browsers, and without the ledger. */
 
 import type { Holder, TableReader } from "./context.ts";
-import { PAGE_ENTRIES_MAX } from "./limits.ts";
+
+const PAGE_ROWS = 256;
 
 /** In smallest units. It is below 0 for what the module has issued (MK29). `asset` left out is the fee asset. */
 export interface Liability {
@@ -26,7 +27,7 @@ export function rowsOf<K, V>(table: TableReader<K, V>): (K & V)[] {
   const rows: (K & V)[] = [];
   let cursor: string | undefined;
   do {
-    const page = table.list({ limit: PAGE_ENTRIES_MAX, cursor });
+    const page = table.list({ limit: PAGE_ROWS, cursor });
     for (const { key, value } of page.entries) rows.push({ ...key, ...value });
     cursor = page.cursor;
   } while (cursor !== undefined);

@@ -96,9 +96,9 @@ export const MUTANTS: readonly Mutant[] = [
   {
     ...inState("accounts", "MK51"),
     name: "account-fee-stays-in-module",
-    find: "    bank.pay({ to: markets.parameters.venue, amount: parameters.accountFee });\n",
-    replace: "",
-    what: "The fee of a new account never reaches the venue.",
+    find: "bank.pay({ to: markets.parameters.venue, amount: parameters.accountFee });",
+    replace: 'if (pool.kind === "auction") bank.pay({ to: markets.parameters.venue, amount: parameters.accountFee });',
+    what: "The fee of a new account in a margin pool never reaches the venue.",
     needs: "The audit: no result or pool changes, and the module's account only has more than it owes.",
     test: "modules/hidden/test/margin.test.ts",
   },

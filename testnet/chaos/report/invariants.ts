@@ -64,7 +64,7 @@ const WORDS: Readonly<Record<string, InvariantWords>> = {
     holds: "Every receipt matches an independent model of the ledger.",
     broken: "A receipt differs from the model of the ledger",
   },
-  application: { holds: "An application's own invariants hold after every block.", broken: "An application broke its invariant" },
+  application: { holds: "An application's own invariants hold after every block.", broken: "A declared invariant does not hold" },
   determinism: { holds: "A module's handlers depend only on their input and their tables.", broken: "A handler is not deterministic" },
   secrecy: {
     holds: "Nobody can decrypt a sealed transaction before its position in the chain is fixed.",
