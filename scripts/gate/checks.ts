@@ -34,6 +34,8 @@ const PURE_PROJECT = "scripts/gate/tsconfig.pure.json";
 /** Compilers and simulations make much short-lived garbage, and need a tenth less time with a large young generation. */
 const LARGE_HEAP_SCRIPTS = /\/(tsc|eslint\.js|tidy\.ts|simulate\.ts)$/;
 export const LARGE_HEAP_FLAGS = ["--min-semi-space-size=64", "--max-semi-space-size=64"];
+/** CM5: every operation succeeds in one of them, and the first has all modules. */
+const COVERING_SEEDS = "1..3";
 /** A slice takes about two minutes. */
 const MUTANT_SLICES = 40;
 
@@ -87,9 +89,12 @@ type MakeCheck = (name: string, group: CheckGroup, script: string, ...args: read
 /** Bounded parts of the long sweeps, which are commands of their own: seeds, the exhaustive small Twins, chaos scenarios, and one planted bug that must be
  *  caught. */
 function simulations(tool: MakeCheck): Check[] {
+  const combined = (name: string, ...args: readonly string[]): Check =>
+    tool(`simulate combined modules, ${name}`, "simulate", "scripts/simulate.ts", "--combined", ...args);
   const quick = [
     tool("simulate seeds 1 to 20", "simulate", "scripts/simulate.ts", "--seeds", "1..20"),
     tool("simulate seeds 1 to 10 with fast finality", "simulate", "scripts/simulate.ts", "--finality", "fast", "--seeds", "1..10"),
+    combined("one seed on one ledger", "--no-consensus", "--seed", "3"),
     tool("chaos, a partition of real processes", "simulate", "scripts/chaos.ts", "--scenario", "halves"),
   ];
   const scenarios = LONG_SCENARIOS.flatMap((name) => ["--scenario", name]);
@@ -108,6 +113,8 @@ function simulations(tool: MakeCheck): Check[] {
       "5",
     ),
     tool("simulate 4 seeds with real signatures and sealing", "simulate", "scripts/simulate.ts", "--seeds", "5..8", "--bls"),
+    combined("every operation", "--no-consensus", "--every-operation", "--seeds", COVERING_SEEDS),
+    combined("one seed on a cluster", "--seed", "3"),
     tool("twins, exhaustive and small", "simulate", "scripts/twins.ts", "--rounds", "2", "--phases", "1", "--exhaustive"),
     tool("chaos, three more scenarios on real processes", "simulate", "scripts/chaos.ts", ...scenarios),
     tool("mutants, the canary", "simulate", "scripts/mutants.ts", "--only", CANARY),

@@ -3,6 +3,7 @@
 
 import { fileURLToPath } from "node:url";
 import { kernelScript } from "../combined/kernel_script.ts";
+import { COMBINED_MUTANTS } from "../combined/mutants.ts";
 import { allScriptActorsOf, type ScriptHooks, startScripts } from "../combined/script.ts";
 import { createTwins } from "../combined/twins.ts";
 import type { Mutant } from "../mutants/mutant.ts";
@@ -38,6 +39,6 @@ export function kernelSimsOf(listed: readonly Named[]): readonly (Named & Genesi
   return [
     ...lockers,
     { name: "kernel", ...kernel, directory: import.meta.dirname, mutants: KERNEL_MUTANTS },
-    { name: "combined", ...combined },
+    { name: "combined", ...combined, mutants: COMBINED_MUTANTS },
   ];
 }

@@ -20,6 +20,7 @@ import type { OpenResult } from "../../types/sealing/sealing.ts";
 import { TRANSACTION_CODES } from "../../types/transactions/result_codes.ts";
 import type { TransactionPayload } from "../../types/transactions/transaction.ts";
 import type { ValidatorSet } from "../../types/votes/validator_set.ts";
+import { pairHasher } from "../cluster/pair_hasher.ts";
 import { operationsOf } from "../combined/operations.ts";
 import { isCombined, statesOf } from "../modules/declared.ts";
 import { switchesOf } from "./genesis.ts";
@@ -46,11 +47,15 @@ export class ReplayPredictor implements Predictor {
       genesis,
       chainId: cluster.chainId,
       modules: states,
+      hasher: pairHasher,
       switches: genesis.members === undefined ? switchesOf(scenario) : undefined,
       suites: { bls: cluster.bls, verifyEd25519: cluster.verifyEd25519 },
     };
-    const openLedger = (...replacements: readonly ModuleState[]): Ledger =>
-      createLedger({ ...options, modules: states.map((state) => replacements.find(({ api }) => api === state.api) ?? state) });
+    const used = modules.filter(({ state }) => state === undefined || states.includes(state));
+    const openLedger = (...models: readonly ModuleState[]): Ledger => {
+      const replacements = models.length === 0 ? [] : [...models, ...used.flatMap((each) => each.besideModel?.(this.#ledger) ?? [])];
+      return createLedger({ ...options, modules: states.map((state) => replacements.find(({ api }) => api === state.api) ?? state) });
+    };
     this.#modules = modules;
     this.#run = run;
     const audit = auditWith(({ detail }) => {
@@ -61,7 +66,6 @@ export class ReplayPredictor implements Predictor {
     this.#firstSet = set;
     const parameters = epochParametersOf(this.#ledger);
     this.#epochs = scenario.members && createEpochMachine({ genesis: set, timeMs: genesis.timeMs, parameters, custody: keygen?.custody });
-    const used = modules.filter(({ state }) => state === undefined || states.includes(state));
     const names = states.map(({ api }) => api.name);
     const context = { ledger: this.#ledger, openLedger, options, scenario, used: names, verifyEd25519: cluster.verifyEd25519 };
     this.#followers = used.flatMap((each) => each.createFollower?.(context) ?? []);

@@ -1,6 +1,7 @@
 /** The fees' part of the simulator: spam, a model with invariants, and planted bugs. */
 
 import type { ModuleSim } from "../../../simulator/module_sim.ts";
+import { besideModel } from "./beside_model.ts";
 import { createFollower } from "./follower.ts";
 import { MUTANTS } from "./mutants.ts";
 import { combinedParametersOf, hasFees, PARAMETERS, spammersOf, startSpam } from "./traffic.ts";
@@ -13,5 +14,6 @@ export const sim: ModuleSim = {
   genesis: (keys) => (hasFees(keys.scenario) ? { feePayers: spammersOf(keys) } : undefined),
   startTraffic: (context) => (hasFees(context.scenario) ? startSpam(context) : undefined),
   createFollower,
+  besideModel,
   mutants: MUTANTS,
 };

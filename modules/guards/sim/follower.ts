@@ -5,10 +5,12 @@
 import type { Ledger } from "../../../ledger/ledger.ts";
 import type { Follower, FollowerContext } from "../../../simulator/workload/module_model.ts";
 import type { ExecutableBlock, ExecutionResult } from "../../../types/application.ts";
+import { bridges } from "../../../types/bridges/bridges.ts";
 import { toHex } from "../../../types/bytes.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import { decodeMarketEvents } from "../../../types/markets/market_event.ts";
 import { SENT_ORDER_ID_FIRST } from "../../../types/markets/markets.ts";
+import { programs } from "../../../types/programs/programs.ts";
 import { findFailure, Holdings } from "../../margin/sim/invariants.ts";
 import { marginOf, show } from "../../margin/sim/tables.ts";
 import { marketsOf } from "../../markets/state/index.ts";
@@ -57,7 +59,7 @@ function createFramingCheck(ledger: Ledger): (block: ExecutableBlock, result: Ex
       if (event.name === "limitsSet") monitors.set(key, event.monitor);
       if (event.name === "protectionSet") secondKeys.set(event.owner, [...(secondKeys.get(event.owner) ?? []), event.secondKey]);
       if (event.name !== "paused") continue;
-      const senders = [...block.transactions, ...(block.bundle?.flat() ?? [])].map(({ sender }) => sender as AccountId);
+      const senders = sendersOf(block, result);
       const served = (sender: AccountId) => marketsOf(ledger)?.agent(sender)?.serves;
       const agents = senders.filter((sender) => `${served(sender)?.owner}/${served(sender)?.number}` === key);
       const traders = hasTaken(ledger, result, key) ? [event.owner, ...agents] : [];
@@ -67,6 +69,16 @@ function createFramingCheck(ledger: Ledger): (block: ExecutableBlock, result: Ex
     }
     return undefined;
   };
+}
+
+/** MK30, MK38: programs and the remote accounts of a bridge send operations without a transaction of their own. */
+function sendersOf({ transactions, bundle = [] }: ExecutableBlock, { moduleEvents = [] }: ExecutionResult): readonly AccountId[] {
+  const ran = moduleEvents.flatMap(({ module, event, payload }) => {
+    if (module === bridges.id && event === bridges.events.received.number) return bridges.events.received.decode(payload, 0)?.to ?? [];
+    const layouts = module === programs.id ? [programs.events.created, programs.events.called, programs.events.timerRan] : [];
+    return layouts.find(({ number }) => number === event)?.decode(payload, 0)?.program ?? [];
+  });
+  return [...[...transactions, ...bundle.flat()].map(({ sender }) => sender), ...ran] as AccountId[];
 }
 
 function hasTaken(ledger: Ledger, { events }: ExecutionResult, key: string): boolean {

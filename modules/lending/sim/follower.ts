@@ -9,6 +9,7 @@ import { SENT_ORDER_ID_FIRST } from "../../../types/markets/markets.ts";
 import { findFailure, type Holder, nameOf } from "../../margin/sim/invariants.ts";
 import { eventsOf as marginEventsOf, marginOf, show } from "../../margin/sim/tables.ts";
 import { marketsOf } from "../../markets/state/index.ts";
+import { venue } from "../../venue/api.ts";
 import { lending } from "../api.ts";
 import type { LendingLimits } from "../limits.ts";
 import { Books, eventsOf, type LendingEvent, type Listing, moduleNamed, sum } from "./books.ts";
@@ -73,9 +74,12 @@ export class LendingFollower {
   #compareSecond({ before, after, timeMs, result, events }: Step): string | undefined {
     const { ledger, limits } = this.#chain;
     const periodSeconds = moduleNamed(ledger, lending.name)?.parameters.periodSeconds as number;
-    const listings = before.listings.map((each) =>
-      model.listingAfter(before, each, { indexValue: indexValueOf(ledger, each), timeMs, limits }),
-    );
+    // X64: an announcement of the venue runs before lending's hook, which then has the new terms already.
+    const isEnacted = result.moduleEvents?.some(({ module, event }) => module === venue.id && event === venue.events.enacted.number);
+    const listings = before.listings.map((each) => {
+      const { haircutPpm, capUnits } = isEnacted === true ? after.listing(each.market) : each;
+      return model.listingAfter(before, { ...each, haircutPpm, capUnits }, { indexValue: indexValueOf(ledger, each), timeMs, limits });
+    });
     for (const [at, wanted] of listings.entries()) {
       const field = (["lotValue", "indexValue", "isLive", "graceUntilMs", "staleSeconds"] as const).find(
         (name) => after.listings[at]?.[name] !== wanted[name],

@@ -3,6 +3,7 @@
 
 import type { Ledger } from "../../../ledger/ledger.ts";
 import type { ActiveModule, ModuleState } from "../../../ledger/modules/interface.ts";
+import type { Follower, FollowerContext } from "../../../simulator/workload/module_model.ts";
 import type { ExecutableBlock, ExecutionResult, TransactionReceipt } from "../../../types/application.ts";
 import { bytesEqual, toHex } from "../../../types/bytes.ts";
 import { decodeMarketEvents } from "../../../types/markets/market_event.ts";
@@ -25,6 +26,21 @@ export interface LaterModel {
   readonly state: ModuleState;
   seriesOf(ledger: Ledger): readonly SeriesRow[];
   findDifference(ledger: Ledger, block: ExecutableBlock): string | undefined;
+}
+
+/** These modules use the store of margin's state, which its model does not have. */
+export const USERS_OF_STORE = ["guards", "lending", "hidden", "programs"];
+
+/** For a chain on which the model cannot run. Lending's follower checks the same with collateral. */
+export function createInvariantFollower({ ledger, used }: FollowerContext, later?: Pick<LaterModel, "seriesOf">): Follower | undefined {
+  if (used.includes("lending")) return undefined;
+  return {
+    follow(_, result) {
+      const module = marginOf(ledger);
+      const holdings = module && Object.assign(new Holdings().readAll(module), { series: later?.seriesOf(ledger) ?? [] });
+      return findFailure(ledger, result) ?? holdings?.findError(ledger);
+    },
+  };
 }
 
 export class MarginFollower {

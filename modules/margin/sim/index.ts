@@ -4,7 +4,7 @@ import type { ModuleSim } from "../../../simulator/module_sim.ts";
 import type { MutationCase } from "../../../simulator/mutants/protocol.ts";
 import { MARGIN_LIMITS } from "../limits.ts";
 import { compareMargin } from "./comparison.ts";
-import { MarginFollower } from "./follower.ts";
+import { createInvariantFollower, MarginFollower, USERS_OF_STORE } from "./follower.ts";
 import { MUTANTS } from "./mutants.ts";
 import { scripts } from "./scripts.ts";
 import { marginGenesis, PARAMETERS, startMarginTraffic } from "./traffic.ts";
@@ -15,13 +15,11 @@ export const sim: ModuleSim = {
   parameters: PARAMETERS,
   genesis: marginGenesis,
   startTraffic: startMarginTraffic,
-  createFollower({ ledger, openLedger, used }) {
+  createFollower(context) {
+    const { ledger, openLedger, used } = context;
     // The options module cannot run on the model's store. Its own follower has both models.
     if (used.includes("options")) return undefined;
-    // Nor can the guards or lending, whose followers check margin's invariants.
-    if (used.includes("guards") || used.includes("lending")) return undefined;
-    // Hidden pools read the marks from that store.
-    if (used.includes("hidden")) return undefined;
+    if (USERS_OF_STORE.some((name) => used.includes(name))) return createInvariantFollower(context);
     const follower = new MarginFollower(openLedger, MARGIN_LIMITS);
     return { follow: (block, result) => follower.follow(ledger, block, result) };
   },

@@ -3,7 +3,7 @@
 import type { ModuleSim } from "../../../simulator/module_sim.ts";
 import type { MutationCase } from "../../../simulator/mutants/protocol.ts";
 import { MARGIN_LIMITS } from "../../margin/limits.ts";
-import { MarginFollower } from "../../margin/sim/follower.ts";
+import { createInvariantFollower, MarginFollower, USERS_OF_STORE } from "../../margin/sim/follower.ts";
 import { OPTIONS_LIMITS } from "../limits.ts";
 import { compareOptions } from "./comparison.ts";
 import { OptionsFollower } from "./follower.ts";
@@ -17,10 +17,11 @@ export const sim: ModuleSim = {
   parameters: PARAMETERS,
   genesis: optionsGenesis,
   startTraffic: startOptionsTraffic,
-  createFollower({ ledger, openLedger, used }) {
-    // The guards and lending cannot run on the store of margin's model.
-    if (used.includes("guards") || used.includes("lending")) return undefined;
-    const follower = new MarginFollower(openLedger, MARGIN_LIMITS, new OptionsFollower(OPTIONS_LIMITS));
+  createFollower(context) {
+    const { ledger, openLedger, used } = context;
+    const later = new OptionsFollower(OPTIONS_LIMITS);
+    if (USERS_OF_STORE.some((name) => used.includes(name))) return createInvariantFollower(context, later);
+    const follower = new MarginFollower(openLedger, MARGIN_LIMITS, later);
     return { follow: (block, result) => follower.follow(ledger, block, result) };
   },
   directory: import.meta.dirname,

@@ -3,6 +3,7 @@
 import type { ModuleSim } from "../../../simulator/module_sim.ts";
 import { createFollower } from "./follower.ts";
 import { MUTANTS } from "./mutants.ts";
+import { scripts } from "./scripts.ts";
 import { callersOf, hasOwnTraffic, parametersOf, startProgramTraffic } from "./traffic.ts";
 import { VM_MUTANTS } from "./vm_mutants.ts";
 
@@ -13,5 +14,6 @@ export const sim: ModuleSim = {
   genesis: (keys) => (hasOwnTraffic(keys) ? { spenders: callersOf(keys) } : undefined),
   startTraffic: (context) => (hasOwnTraffic(context) ? startProgramTraffic(context) : undefined),
   createFollower,
+  scripts,
   mutants: [...MUTANTS, ...VM_MUTANTS],
 };

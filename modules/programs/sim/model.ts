@@ -1,15 +1,15 @@
 /** The model of programs. It shares the declaration and the VM with `state/`. It keeps no code in memory between ledgers, reads its
- *  timers and counts its cells by going through whole tables, and answers no query: tests compare those with the modules that they read. */
+ *  timers and counts its cells by going through whole tables, and answers none of the module's own queries. */
 
 import { Buffer } from "node:buffer";
 import { createHash } from "node:crypto";
 import type { HostingAccess } from "../../../ledger/modules/hosting.ts";
 import { decoded, implement, type ModuleContext, type ModuleState, type ValuesOf } from "../../../ledger/modules/interface.ts";
 import type { AccountId } from "../../../types/ids.ts";
-import { encodeLongOperation } from "../../../types/modules/long_operation.ts";
-import { FEE_ACCOUNT, OPERATION_KINDS, operationToSsz, operationType } from "../../../types/transactions/transaction.ts";
+import { FEE_ACCOUNT, OPERATION_KINDS } from "../../../types/transactions/transaction.ts";
 import { programs } from "../api.ts";
 import { type Host, type Outcome, type Prepared, prepare, run, trap } from "../vm/index.ts";
+import { answerOf, openedSlotsOf } from "./model_topics.ts";
 
 type Context = ModuleContext<typeof programs> & { readonly hosting: HostingAccess };
 type Call = Omit<ValuesOf<typeof programs.operations.call>, "gasPriceMax">;
@@ -19,13 +19,6 @@ const RATES = { calls: 100_000, timers: 20_000 } as const;
 const [ALL, UNBOUNDED] = [{ limit: 1_000 }, Number.MAX_SAFE_INTEGER];
 const hashOf = (bytes: Uint8Array | string): string => createHash("sha256").update(bytes).digest("hex");
 const hexOf = (bytes: Uint8Array): string => Buffer.from(bytes).toString("hex");
-
-/** VM11: `settlement.collect`, and `shards.transfer` to the hub. */
-function returningSlotsOf(kind: number, payload: Uint8Array): Uint8Array | undefined {
-  if (kind !== 256 * 10 + 3 && !(kind === 256 * 18 && payload[5] === 0)) return undefined;
-  const slots = encodeLongOperation({ module: kind >> 8, operation: kind % 256, payload });
-  return Buffer.concat(slots.map((slot) => operationType.serialize(operationToSsz(slot))));
-}
 
 function slotOf(kind: number, account: string, asset: number, amount = 0n): Uint8Array {
   const slot = Buffer.alloc(64);
@@ -205,7 +198,7 @@ class Model {
   }
 
   #hostOf(prepared: Prepared, run: { program: AccountId; caller: AccountId | undefined; allowance: { left: bigint } }): Host {
-    const { tables, bank, hosting, parameters, emit, block, codes } = this.#context;
+    const { tables, bank, hosting, parameters, emit, block, codes, changes } = this.#context;
     const { program, caller, allowance } = run;
     const keyOf = (key: Uint8Array) => ({ program, key: hexOf(key) });
     const send = (to: string, asset: number, amount: bigint) => hosting.runAs(program, slotOf(OPERATION_KINDS.transfer, to, asset, amount));
@@ -236,18 +229,12 @@ class Model {
       balance: (asset) => bank.balanceOf({ account: program, asset }),
       transfer: (to, asset, amount) => send(hexOf(to), asset, amount),
       emit: (data) => (events++ < 16 ? emit.emitted({ program, data }) : trap("too many events")),
-      query: () => undefined,
-      operate: (kind, slot, charge) => {
-        const back = this.#context.changes.keylessFundsReturn ? returningSlotsOf(kind, slot) : undefined;
-        if (back !== undefined) {
-          charge(500 * hosting.gasOf(back));
-          return hosting.runAs(program, back);
-        }
-        const first = slot[0] ?? 0;
-        const isOpened = first === OPERATION_KINDS.openAccount || (first >= 32 && first <= 42);
-        if (kind !== 0 || slot.length !== 64 || !isOpened) return codes.notOpened;
-        charge(500 * hosting.gasOf(slot));
-        return hosting.runAs(program, slot);
+      query: (topic, input, charge) => answerOf(hosting, { topic, program, input, charge }),
+      operate(kind, input, charge) {
+        const slots = openedSlotsOf(kind, input, changes);
+        if (slots === undefined) return codes.notOpened;
+        charge(500 * hosting.gasOf(slots));
+        return hosting.runAs(program, slots);
       },
       setTimer: (atMs, fuel) => {
         if (fuel > 0 && !prepared.methods.includes("onTimer")) return codes.noMethod;

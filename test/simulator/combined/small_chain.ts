@@ -1,0 +1,30 @@
+/** A few seconds of some modules on one ledger. */
+
+import type { SimulatedModule } from "../../../simulator/module_sim.ts";
+import { createTally } from "../../../simulator/modules/tally.ts";
+import { runScenario } from "../../../simulator/run.ts";
+import { parseScenario } from "../../../simulator/scenario/schema.ts";
+import { modules } from "../../support/simulator.ts";
+
+interface Setting {
+  readonly faultsMs: number;
+  /** The modules whose followers run. */
+  readonly followers: readonly string[];
+  readonly observer?: SimulatedModule["createFollower"];
+}
+
+export function runTogether(names: readonly string[], { faultsMs, followers, observer }: Setting) {
+  const parsed = parseScenario({
+    version: 1,
+    protocol: { proposeDelayMs: 150 },
+    markets: { perSecond: 5 },
+    modules: { perSecond: 5, isCombined: true, genesis: names.map((name) => ({ name })) },
+    workload: { clients: 1, perSecond: 0 },
+    phases: { faultsMs },
+  });
+  if (!parsed.ok) throw new Error(JSON.stringify(parsed.mistakes));
+  const chosen = modules.map((module) => (followers.includes(module.name) ? module : { ...module, createFollower: undefined }));
+  const tally = createTally();
+  const options = { modules: [...chosen, { name: "observer", createFollower: observer }], tally, hasConsensus: false };
+  return { detail: runScenario(parsed.scenario, options).violation?.detail, results: tally.summary().results };
+}
