@@ -2,7 +2,7 @@
 
 import t from "tap";
 import { createClient, pend, voidPending } from "../../../client/index.ts";
-import { describePrices, tryDeposits } from "../../../node/cli/deposits.ts";
+import { runSealstone } from "../../../test/support/run_sealstone.ts";
 import { startShopChain } from "../../../test/support/shop_chain.ts";
 import { FEE_ASSET } from "../../../testnet/parameters.ts";
 
@@ -11,16 +11,18 @@ t.test("RW2, RW4: a user sees a deposit before paying it, and gets it back", asy
   const [payer, payee] = accounts.map((account) => createClient({ url: node.rpcUrl, account }));
   const before = await payer.deposits();
   t.has(before, { prices: { pendings: { units: 1_000n, rows: 0, rowsMax: 2 ** 25 } }, locked: { units: 0n, rows: 0 } });
-  t.match(describePrices(before, ["shop"]), /a new row locks a deposit until it is removed: .* in shop\./);
+  const online = (...words) => runSealstone(...words, "--node", node.rpcUrl);
+  t.match((await online("module", "shop", "offer", "--help")).stdout, /a new row locks a deposit until it is removed: .* in shop\./);
   const { nonce, height } = await payer.send([pend({ to: payee.account, asset: FEE_ASSET, amount: 5n, timeToLiveMs: 0 })], {
     sealed: false,
   });
   t.has(await payee.deposits({ account: payer.account, minHeight: height }), { locked: { units: 1_000n, rows: 1 } });
+  t.has((await online("balance", payer.account, "--json")).json, { deposits: { units: "1000", rows: 1 } });
   const metrics = await (await fetch(`${node.rpcUrl}/metrics`)).text();
   for (const line of ['records{table="pendings"} 1', 'records{table="depositRecords"} 1', 'row_deposit{table="pendings"} 1000'])
     t.ok(metrics.includes(`sealstone_ledger_${line}\n`), line);
   await payee.send([voidPending({ payer: payer.account, nonce, index: 0 })], { sealed: false });
   t.has(await payee.deposits({ account: payer.account }), { locked: { units: 0n, rows: 0 } });
   await t.rejects(payer.deposits({ account: "me" }), { reason: "badInput" });
-  t.equal((await tryDeposits(createClient({ url: node.rpcUrl }))).locked, undefined);
+  t.equal((await createClient({ url: node.rpcUrl }).deposits()).locked, undefined);
 });
