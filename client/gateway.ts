@@ -44,7 +44,8 @@ const WAIT_MS_MAX = 60_000;
 const [PROOF_DEADLINES, SECOND_OPINION_DEADLINES] = [3, 0.2];
 const BODY_BYTES_MAX = 1024 * 1024;
 const HEADERS = { "access-control-allow-origin": "*", "access-control-expose-headers": "retry-after", "cache-control": "no-store" };
-const SUBMISSIONS = ["/v1/transactions", "/v1/transactions/batch"];
+/** An estimate of gas cannot be proven either, and is passed on like a submission. */
+const SUBMISSIONS = ["/v1/transactions", "/v1/transactions/batch", "/v1/gas"];
 const ROUTES = `/v1/status, /v1/genesis, /v1/accounts/ID?asset=N, /v1/transactions/HASH, /v1/sealing, /v1/modules; and POST ${SUBMISSIONS.join(", ")}`;
 
 const RETIRED_SET = {

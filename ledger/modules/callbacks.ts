@@ -2,7 +2,7 @@
 
 import { AssertionError } from "../../types/assert.ts";
 import type { ModuleApi } from "../../types/modules/declaration.ts";
-import type { LegacyWork } from "../work/module_work.ts";
+import type { LegacyWork } from "../work/interface.ts";
 import type { BlockInfo } from "./context.ts";
 
 /** A callback has aborted or thrown. What it wrote is still there, so this halts the node unless an undo scope takes it back. */

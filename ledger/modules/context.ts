@@ -11,7 +11,7 @@ import type { KeySharing } from "../../types/sealing/key_holder.ts";
 import type { VerifyEd25519 } from "../../types/suites.ts";
 import type { ValidatorSetContext } from "../../types/votes/validator_set.ts";
 import type { UndoLog } from "../tables/undo_log.ts";
-import type { Work } from "../work/module_work.ts";
+import type { Work } from "../work/interface.ts";
 
 /** The codes with which a movement of money can fail. */
 export type BankCodeName =

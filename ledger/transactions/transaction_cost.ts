@@ -58,7 +58,7 @@ export function feeOfOpen(bytes: Uint8Array, start: number, end: number, terms: 
   return BigInt(meter.floorCost);
 }
 
-/** FE13, GW7: undefined without weights. */
+/** FE13, GW6, GW7: undefined without weights. */
 export function gasCounterOf({ weights, isPriced }: FeeMeter): GasCounter | undefined {
   if (weights.isFlat) return undefined;
   const each = isPriced ? TRANSACTION_GAS : 0;

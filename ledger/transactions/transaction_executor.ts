@@ -167,8 +167,7 @@ export class TransactionExecutor {
 
   /** Executes any transaction but a sealed one. Key generation messages have no effect here. */
   execute(transaction: ParsedTransaction): TransactionReceipt {
-    const { code, operationCodes } = this.outcomeOf(transaction);
-    return { hash: transaction.hash, code, operationCodes };
+    return { hash: transaction.hash, ...this.outcomeOf(transaction) };
   }
 
   /** `execute` without a receipt. */
@@ -245,15 +244,14 @@ export class TransactionExecutor {
   /** CS5: revives, and then takes the fee. If either fails, nothing has happened, and the transaction runs like any other. */
   #reviveFirst(tenancy: Tenancy): boolean {
     const { undo } = this.#state;
-    const reader = this.#reader;
     undo.open();
-    if (this.#executeAlone(reader.hash) !== 0 || this.#chargeLoaded() !== "ok") {
+    if (this.#executeAlone(this.#reader.hash) !== 0 || this.#chargeLoaded() !== "ok") {
       undo.rollBack();
       return false;
     }
     undo.close();
     tenancy.begin();
-    tenancy.end(reader);
+    tenancy.end(this.#reader);
     return true;
   }
 

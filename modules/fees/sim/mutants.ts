@@ -58,9 +58,9 @@ export const MUTANTS: readonly Mutant[] = [
     ...RULES,
     name: "open-pays-its-whole-offer",
     rule: "FE3",
-    file: EXECUTOR,
-    find: "? Math.min(offer, meter.cost) : meter.cost",
-    replace: "? offer : meter.cost",
+    file: METER,
+    find: "? Math.min(offer, this.cost) : this.cost",
+    replace: "? offer : this.cost",
     what: "An open transaction pays its offer even where the prices are lower.",
   },
   {

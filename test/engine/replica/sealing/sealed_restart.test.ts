@@ -6,6 +6,7 @@ import { type BlockHeader, PLAIN_BLOCK } from "../../../../types/blocks/block.ts
 import { type BlockHash, Epoch, Height, type TransactionHash, ValidatorIndex, View } from "../../../../types/ids.ts";
 import { LISTED_BLOCKS_MAX } from "../../../../types/limits.ts";
 import { LATEST_RULES } from "../../../../types/protocol_rules.ts";
+import { changesOf } from "../../../../types/revisions.ts";
 import type { ListEntry } from "../../../../types/sealing/envelope.ts";
 import type { InclusionList } from "../../../../types/sealing/inclusion_list.ts";
 import { disagreements } from "../../../support/cluster.ts";
@@ -84,6 +85,14 @@ t.test("LN6: an id that is listed on after it was ordered has the same age after
     t.same(restarted.laneOver(block.blockHash, child), live.laneOver(block.blockHash, child));
   }
   t.equal(live.count, LISTED_BLOCKS_MAX);
+});
+
+t.test("GW7: with priced work a lane has 512 transactions, and the others stay listed", async (t) => {
+  const lanes = createLanes({ threshold: 2, executed: [], head: hashOf(0) });
+  const entries = Array.from({ length: 600 }, (_, index) => ({ ...ENTRY, id: hashOf(1_000 + index), expiryHeight: Height.of(9) }));
+  const child = { height: Height.of(1), rules: LATEST_RULES, lists: [listOf(entries)] };
+  const [old, priced] = [0, 1].map((revision) => lanes.laneOver(hashOf(0), { ...child, changes: changesOf(revision) }));
+  t.same([old.lane.length, priced.lane, priced.leftovers.size], [600, old.lane.slice(0, 512), 88]);
 });
 
 t.test("a block whose parent is not known yet, as after a restart, counts once the parent is known", async (t) => {
