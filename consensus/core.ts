@@ -56,6 +56,10 @@ class Core implements Consensus {
     return this.#machine.pacemaker.deltaMs;
   }
 
+  get usualDelayMs(): number {
+    return this.#machine.pacemaker.turn.usualMs;
+  }
+
   readonly leaderOf: Consensus["leaderOf"] = (view) => leaderUnder(this.#machine, bestParentOf(this.#machine).facts, view);
   readonly timeoutCertificates: Consensus["timeoutCertificates"] = (range) => this.#machine.certificates.timeouts(range);
 }

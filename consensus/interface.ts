@@ -205,7 +205,7 @@ export interface LeaderStatus {
   readonly validator: ValidatorIndex;
   /** LT1: the smoothed time from when its proposal is due to the QC. Undefined until one of its views was measured. */
   readonly delayMs: number | undefined;
-  /** LT3: it has used up its time budget in this period or the one before, and loses turns. */
+  /** LT3: it has used up its time budget lately, and loses turns. */
   readonly isSlow: boolean;
 }
 
@@ -258,6 +258,8 @@ export interface Consensus {
   /** The current view, cheaper than the full status. */
   readonly view: View;
   readonly deltaMs: number;
+  /** LT3: U, about one round trip. Unlike Δ it contains no deviations. */
+  readonly usualDelayMs: number;
   /** Who would lead `view` if it came next, as we see it now. */
   leaderOf(view: View): ValidatorIndex;
   /** TCs held for views in [fromView, toView], ascending, at most `countMax` (serves sync requests). */

@@ -46,8 +46,9 @@ interface Leader {
   /** What its views have cost in this period: as a time, and as parts of the budget that applied to each. */
   spentMs: number;
   spentPart: number;
-  /** It used up the budget of the period before. */
+  /** It used up the budget of the period before, or an earlier one and has lost its last view: a pause can outlast a period. */
   wasSlow: boolean;
+  hasLost: boolean;
   /** The latest turn that we waited for, if that was lost and no proposal has come for it. */
   missed: { readonly turn: Turn; readonly sinceMs: number } | undefined;
 }
@@ -71,6 +72,7 @@ export class LeaderTimes {
       spentMs: 0,
       spentPart: 0,
       wasSlow: false,
+      hasLost: false,
       missed: undefined,
     }));
     this.#totalWeight = sum(weights);
@@ -93,8 +95,10 @@ export class LeaderTimes {
     const spent = this.#spentBy(record);
     const ownMs = missed !== undefined || estimate.meanMs === undefined ? 0 : deltaMsOf(estimate, bounds);
     const leftMs = Math.floor(usualMs + (1 - spent) * budgetMs);
-    const waitMs = (deltas: number): number => Math.max(deltas * deltaMs, Math.min(deltas * ownMs, leftMs));
     const isSkipped = spent >= 1 && this.#doublings === 0;
+    // LT3: the view that uses up a budget ends with it.
+    const waitMsMax = isSkipped || this.#doublings > 0 ? Number.POSITIVE_INFINITY : leftMs;
+    const waitMs = (deltas: number): number => Math.min(waitMsMax, Math.max(deltas * deltaMs, Math.min(deltas * ownMs, leftMs)));
     return {
       view,
       leader,
@@ -113,7 +117,11 @@ export class LeaderTimes {
     const isLost = by === "TC" || by === "KC";
     // A view that outlasts its deadline by more than Δ has waited for a quorum, not for its leader.
     const extraMs = Math.max(0, Math.min(tookMs, turn.quorumWaitMs + turn.deltaMs) - turn.usualMs);
-    const costMs = by === "KC" ? Math.max(extraMs, KEPT_VIEW_COST * turn.budgetMs) : extraMs;
+    // Others may have had less left of this budget, and timed out just before us.
+    const isOutOfBudget = isLost && turn.quorumWaitMs < VIEW_DELTAS * turn.deltaMs;
+    const chargedMs = by === "KC" ? Math.max(extraMs, KEPT_VIEW_COST * turn.budgetMs) : extraMs;
+    const costMs = isOutOfBudget ? turn.budgetMs : chargedMs;
+    leader.hasLost = isLost;
     leader.spentMs += costMs;
     leader.spentPart += costMs / turn.budgetMs;
     if (!turn.isSkipped) leader.missed = isLost && !hasProposal ? { turn, sinceMs } : undefined;
@@ -162,7 +170,7 @@ export class LeaderTimes {
     if (period === this.#period) return;
     this.#period = period;
     for (const leader of this.#leaders) {
-      leader.wasSlow = this.#spentBy(leader) >= 1;
+      leader.wasSlow = this.#spentBy(leader) >= 1 || (leader.wasSlow && leader.hasLost);
       leader.spentMs = 0;
       leader.spentPart = 0;
     }

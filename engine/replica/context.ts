@@ -4,7 +4,7 @@
 import type { Consensus, ConsensusInput, ConsensusTimer } from "../../consensus/interface.ts";
 import type { Application } from "../../types/application.ts";
 import type { Block } from "../../types/blocks/block.ts";
-import type { BlockHash, Height, MonotonicMs, TimestampMs } from "../../types/ids.ts";
+import type { BlockHash, Height, MonotonicMs, TimestampMs, View } from "../../types/ids.ts";
 import { BLOCK_TIME_DRIFT_MS_MAX } from "../../types/limits.ts";
 import type { PeerKey, PenaltyReason } from "../../types/sender.ts";
 import type { SyncRequest } from "../../types/sync/sync_request.ts";
@@ -42,6 +42,8 @@ export interface Hedge {
   copies: number;
   waitMs: number;
   dueMs: number;
+  /** LT5: the last view whose proposer got a copy. */
+  proposerView?: View;
 }
 
 export interface Context {

@@ -181,6 +181,7 @@ function createBlocks(
     fastCounts: new FastCounts(() => application.query("fastFromHeight")),
     tipView: View.ZERO,
     certifiedTip: undefined,
+    proposers: new Map(),
     hasDiverged: false,
     catchUp: createCatchUp(finalHead.height),
     checkpoint: createCheckpointWalk(config.checkpoint),

@@ -10,7 +10,7 @@ import { acceptBatch } from "./batch_admission.ts";
 import { abandonBodies, checkBody, fetchMissing } from "./blocks/body_flow.ts";
 import { considerCatchUp, onBehind, onSyncTimer } from "./blocks/catch_up.ts";
 import { diverge, drainFinalQueue, executeCommitted, queueFinal } from "./blocks/final_flow.ts";
-import { sendDueCopies, sendHedged } from "./blocks/hedges.ts";
+import { fetchCertified, noteLeader, noteProposer, sendDueCopies, sendHedged, sendUrgentCopies } from "./blocks/hedges.ts";
 import { acceptResponse, failRequest } from "./blocks/responses.ts";
 import { fetchVotedBlock } from "./blocks/voted_blocks.ts";
 import { WorkRelay } from "./blocks/work_relay.ts";
@@ -68,6 +68,7 @@ class Machine implements Replica {
     this.#advanceSealing();
     this.#notifyWork();
     this.#workRelay.advance(context, { hasWork: this.#isWorkReported });
+    sendUrgentCopies(context);
     context.blocks.transactionCache.endStep();
     return goOut(context);
   }
@@ -221,6 +222,7 @@ function accept(context: Context, input: ReplicaInput): void {
     case "vote":
     case "certificate":
     case "signatures":
+      if (input.type === "proposal") noteProposer(context, input);
       if (!isBelowCheckpoint(context)) return context.feed(input);
       // E25: below the checkpoint, blocks come only by catch-up and nothing is signed.
       if (input.type === "signatures" && input.held === undefined && input.from.type === "validator")
@@ -323,8 +325,7 @@ function perform(context: Context, effect: ConsensusEffect): void {
     case "checkBody":
       return checkBody(context, effect);
     case "fetchBlock":
-      if (isRequested(context, "block", effect.blockHash)) return;
-      return sendHedged(context, { request: { type: "block", hash: effect.blockHash }, candidates: [], blockHash: effect.blockHash });
+      return fetchCertified(context, effect.blockHash);
     case "fetchVotedBlock":
       return fetchVotedBlock(context, effect);
     case "fetchTimeoutCertificates": {
@@ -380,6 +381,7 @@ function onCertified(context: Context, effect: Extract<ConsensusEffect, { type: 
 
 function onEnteredView(context: Context, effect: Extract<ConsensusEffect, { type: "enteredView" }>): void {
   context.outbox.effects.push(effect);
+  noteLeader(context, effect.leader);
   if (context.sealing !== undefined) context.sealing.isNewEntry = true;
   if (effect.by !== "TC") return;
   // The view was lost: its proposal, if any, no longer counts as carrying our transactions.

@@ -6,6 +6,7 @@ import type { Mutant } from "./mutant.ts";
 const FLOW = "engine/replica/sealing/opening_flow.ts";
 const VALIDATE = "engine/sealing/opening/validate.ts";
 const WORK = "engine/sealing/opening/work.ts";
+const LATE_OPENERS = "engine/sealing/opening/late_openers.ts";
 const OPENING = "engine/sealing/opening/openings.ts";
 
 const OUR_LIST = '  if (context.sealing !== undefined && ballot.kind !== "commit") sendListAfter(context, ballot.view);';
@@ -145,5 +146,16 @@ export const OPENING_MUTANTS: readonly Mutant[] = [
     what: "What an opener does not open stays closed.",
     needs: "An opener that is down or withholds.",
     scenario: "sealed_opener_dead",
+    also: [{ file: LATE_OPENERS, find: "if (positions.length === 0) return;", replace: "return;" }],
+  },
+  {
+    name: "late-opener-not-bypassed",
+    rule: "O6",
+    class: "sealing",
+    file: LATE_OPENERS,
+    find: "if (positions.length === 0) return;",
+    replace: "return;",
+    what: "Every block waits for the fall-back while one opener withholds its seeds.",
+    scenario: "late_opener",
   },
 ];

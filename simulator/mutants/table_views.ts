@@ -210,6 +210,16 @@ export const VIEW_MUTANTS: readonly Mutant[] = [
     scenario: "just_in_time_leader",
   },
   {
+    name: "last-view-exceeds-the-budget",
+    rule: "LT3",
+    class: "views",
+    file: LEADER_TIMES,
+    find: "Number.POSITIVE_INFINITY : leftMs;",
+    replace: "Number.POSITIVE_INFINITY : Number.POSITIVE_INFINITY;",
+    what: "A leader with little left of its budget still gets the whole wait.",
+    test: "test/consensus/leader_times.test.ts",
+  },
+  {
     name: "kept-view-is-free",
     rule: "LT3",
     class: "views",

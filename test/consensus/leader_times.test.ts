@@ -110,6 +110,27 @@ t.test(
   },
 );
 
+t.test("LT3: the view that uses up a budget ends with it, so a leader adds no more than its budget to a period", async (t) => {
+  for (const firstMs of [0, 60, 120]) {
+    const { play } = warmModelOf(equal(4));
+    const first = play(1, ({ leader }) => ({ ms: USUAL_MS + (leader === 3 ? firstMs : 0) }));
+    const rest = play(BUDGET_ROUNDS - 1, ({ leader, quorumWaitMs }) => ({ ms: leader === 3 ? quorumWaitMs - 10 : USUAL_MS }));
+    const own = [...first, ...rest].filter(({ leader }) => leader === 3);
+    const addedMs = own.reduce((sum, { nowMs }) => sum + Math.max(0, nowMs - USUAL_MS), 0);
+    t.ok(addedMs > 500 && addedMs <= own[0].budgetMs + HOP_MS, `${addedMs} ms`);
+  }
+});
+
+t.test("LT3: a lost view that the budget has shortened uses it up, and the leader is named until it makes a block", async (t) => {
+  const { times, play } = warmModelOf(equal(4));
+  play(4, ({ leader }) => ({ ms: leader === 3 ? 130 : USUAL_MS }));
+  t.notOk(times.status[3].isSlow);
+  play(3 * BUDGET_ROUNDS, ({ leader }) => ({ ms: USUAL_MS, by: leader === 3 ? "TC" : "QC", hasProposal: leader !== 3 }));
+  t.ok(times.status[3].isSlow);
+  play(BUDGET_ROUNDS, () => ({ ms: USUAL_MS }));
+  t.notOk(times.status[3].isSlow);
+});
+
 t.test("LT3: one delayed view of an honest leader raises Δ beside a slow leader, but not that leader's budget", async (t) => {
   const { play } = warmModelOf(equal(4));
   const before = play(2, ({ leader }) => ({ ms: leader === 3 ? 140 : USUAL_MS })).at(-1);

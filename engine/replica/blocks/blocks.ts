@@ -2,7 +2,8 @@
 
 import type { BlockHeader } from "../../../types/blocks/block.ts";
 import type { RecentHashes } from "../../../types/collections/hash_list.ts";
-import type { BlockHash, TransactionHash, View } from "../../../types/ids.ts";
+import type { BlockHash, TransactionHash, ValidatorIndex, View } from "../../../types/ids.ts";
+import type { PeerKey } from "../../../types/sender.ts";
 import type { Certificate } from "../../../types/votes/vote.ts";
 import type { Bodies, Body } from "./bodies.ts";
 import type { CatchUp } from "./catch_up_state.ts";
@@ -20,6 +21,12 @@ export interface QueuedFinal {
   readonly certificate: Certificate;
   /** E6: the certificate is of this tail block. */
   readonly tail?: BlockHeader | undefined;
+}
+
+/** LT5: our requests in a view that we lead. */
+export interface Leading {
+  readonly copiesDueMs: number;
+  isParentRequested: boolean;
 }
 
 export interface Blocks {
@@ -44,6 +51,10 @@ export interface Blocks {
   noGraceUntilView?: View | undefined;
   /** `overdueMs`: Δ after it was certified. */
   certifiedTip: { readonly view: View; readonly blockHash: BlockHash; readonly overdueMs: number } | undefined;
+  /** Undefined in the views of others. */
+  leading?: Leading | undefined;
+  /** LT5: the view of the last proposal that came over each validator's link. */
+  readonly proposers: Map<ValidatorIndex, { readonly view: View; readonly peer: PeerKey }>;
   /** A quorum certified a state that differs from ours. */
   hasDiverged: boolean;
   /** FE3: what `dropUnderpriced` had seen when it last left nothing underpriced in the pools. */

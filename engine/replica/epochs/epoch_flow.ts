@@ -39,6 +39,7 @@ export function beginNextEpoch(context: Context, epochs: Epochs, proof: Boundary
   Object.assign(blocks.catchUp, createCatchUp(proof.closing.height));
   for (const [id, { request }] of requests) if (request.type !== "transactions") requests.delete(id);
   context.hedges.clear();
+  context.blocks.proposers.clear();
   notifyEpoch(context);
   outbox.effects.push({ type: "spreadBoundary", proof });
   context.feed({ type: "start" });

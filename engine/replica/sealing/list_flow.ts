@@ -9,6 +9,7 @@ import type { ListEntry } from "../../../types/sealing/envelope.ts";
 import { type InclusionList, listBytesMax, listEntriesMax, signList } from "../../../types/sealing/inclusion_list.ts";
 import type { Sender } from "../../../types/sender.ts";
 import type { SealedAdmission } from "../../mempool/sealed_pool.ts";
+import { leaderWaitMs } from "../blocks/hedges.ts";
 import { findListed } from "../blocks/held.ts";
 import { armBodyGrace, armTimer, type Context, penalizePeer, sendRequest } from "../context.ts";
 import { type AskedEntries, keyIdAt, NO_KEY, type Sealing } from "./sealing.ts";
@@ -74,24 +75,27 @@ export function acceptList(context: Context, from: Sender, list: InclusionList):
   if (isOurs && !list.entries.every(isHeld)) armBodyGrace(context);
 }
 
-/** Requests missing entries from the author of each list, never the same entry from two at once, so that invented entries delay only
- *  their own list. Unanswered requests are repeated at an interval, later to any peer. */
+/** Requests missing entries from the author of each list, so that invented entries delay only their own list. One author is asked for an
+ *  entry at a time. Unanswered requests are repeated at an interval, later to any peer. */
 export function askForMissing(context: Context, sealing: Sealing, view: View): void {
   if (sealing.proposedView >= view || context.consensus.leaderOf(view) !== sealing.self) return;
   const { nowMs, config } = context;
   const isHeld = ({ id }: ListEntry): boolean => isKnown(context, id);
   const lacking = sealing.inclusion.missing({ view, isHeld });
   const isFresh = ({ atMs }: AskedEntries): boolean => nowMs - atMs < config.bodyRetryMs && nowMs >= atMs;
-  const underWay = new Set([...sealing.asked.values()].filter(isFresh).flatMap(({ ids }) => [...ids]));
+  // LT5: a silent author must not hold up the build by naming an entry of an honest list.
+  const exclusiveMs = sealing.waitingBuild?.view === view ? leaderWaitMs(context) : config.bodyRetryMs;
+  const isExclusive = (asked: AskedEntries): boolean => isFresh(asked) && nowMs - asked.atMs < exclusiveMs;
+  const underWay = new Set([...sealing.asked.values()].filter(isExclusive).flatMap(({ ids }) => [...ids]));
   const lastAskedMs = (validator: ValidatorIndex): number => sealing.asked.get(validator)?.atMs ?? 0;
   for (const { validator, entries } of [...lacking].sort((left, right) => lastAskedMs(left.validator) - lastAskedMs(right.validator))) {
     const before = sealing.asked.get(validator);
-    const ids = entries.filter(({ id }) => !underWay.has(id)).map(({ id }) => id);
+    const stillAwaited = before !== undefined && isFresh(before) ? before.ids : new Set<TransactionHash>();
+    const ids = entries.filter(({ id }) => !underWay.has(id) && !stillAwaited.has(id)).map(({ id }) => id);
     // A validator that floods us with lists does not get a request for each.
     const isTooSoon = before !== undefined && nowMs >= before.atMs && nowMs - before.atMs < config.bodyGraceMs;
     if (ids.length === 0 || isTooSoon) continue;
     const rounds = ids.some((id) => before?.ids.has(id)) ? (before?.rounds ?? 0) + 1 : 0;
-    const stillAwaited = before !== undefined && isFresh(before) ? before.ids : [];
     sealing.asked.set(validator, { ids: new Set([...stillAwaited, ...ids]), atMs: nowMs, rounds });
     for (const id of ids) underWay.add(id);
     const peer = sealing.links.get(validator);

@@ -80,7 +80,9 @@ export function openFinalBlock(
   // E24: our keys give the share even if another store signs for this validator.
   const secretShare = sealing.self === undefined ? undefined : sealing.keygen.secretShare;
   carryOut(context, sealing, block, sealing.openings.release({ blockHash, secretShare }));
-  carryOut(context, sealing, block, sealing.openings.finalize({ blockHash, nowMs }));
+  // O6: shares and seeds take two hops, like a proposal and its votes.
+  const seedsWithinMs = Math.max(context.config.consensus.deltaMsMin, 2 * context.consensus.usualDelayMs);
+  carryOut(context, sealing, block, sealing.openings.finalize({ blockHash, nowMs, seedsWithinMs }));
   const opened = sealing.openings.resultsOf(blockHash);
   const openings = sealing.openings.openingsOf(blockHash);
   return opened === undefined || openings === undefined ? undefined : { opened, openings };

@@ -90,8 +90,9 @@ export interface Openings {
   /** Releases our shares; nothing else does. Call it once a commit certificate (CC) of the block or a descendant is held. `secretShare`
    *  is undefined if we hold no share of the key. Does nothing if the block is not held or was already released. */
   release(given: { readonly blockHash: BlockHash; readonly secretShare: Uint8Array | undefined }): readonly OpeningEffect[];
-  /** Marks the block as final, which starts the timeout for its openings. Does nothing if the block is not held. */
-  finalize(given: { readonly blockHash: BlockHash; readonly nowMs: number }): readonly OpeningEffect[];
+  /** Marks the block as final, which starts the timeout for its openings. Does nothing if the block is not held.
+   *  O6: an opener that needs longer than `seedsWithinMs` is late. */
+  finalize(given: { readonly blockHash: BlockHash; readonly nowMs: number; readonly seedsWithinMs: number }): readonly OpeningEffect[];
   /** A decoded message over an authenticated link from validator `from`. */
   receive(given: { readonly from: ValidatorIndex; readonly message: OpeningMessage; readonly nowMs: number }): readonly OpeningEffect[];
   /** The driver calls this at `dueMs` or later. */

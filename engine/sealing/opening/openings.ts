@@ -25,6 +25,7 @@ import {
   RECENT_BLOCKS_MAX,
   STEP_WORK_MAX,
 } from "./interface.ts";
+import { bypassLateOpeners, findLateOpeners } from "./late_openers.ts";
 import { offloadJob, TAKE_BACK_FROM, takeBackTasks, takeFoundSeeds } from "./offload.ts";
 import {
   type Allowance,
@@ -61,7 +62,7 @@ class BoundedOpenings implements Openings {
   readonly #early: ReturnType<typeof createEarlyMessages>;
 
   constructor({ suite, self, validatorCount, config }: OpeningsOptions) {
-    this.#shared = { suite, self, validatorCount, config, distrusted: new Set(), jobs: [], effects: [] };
+    this.#shared = { suite, self, validatorCount, config, distrusted: new Set(), late: new Map(), jobs: [], effects: [] };
     this.#early = createEarlyMessages(validatorCount);
   }
 
@@ -127,12 +128,16 @@ class BoundedOpenings implements Openings {
     return this.#run();
   }
 
-  finalize({ blockHash, nowMs }: Parameters<Openings["finalize"]>[0]): readonly OpeningEffect[] {
+  finalize({ blockHash, nowMs, seedsWithinMs }: Parameters<Openings["finalize"]>[0]): readonly OpeningEffect[] {
     const state = this.#held.get(blockHash);
     if (state === undefined || state.isFinal) return [];
     state.isFinal = true;
-    if (!isComplete(state)) state.dueMs = nowMs + this.#shared.config.openMs;
-    return [];
+    if (isComplete(state)) return [];
+    state.dueMs = nowMs + this.#shared.config.openMs;
+    if (state.isFew || this.#shared.self === undefined) return [];
+    if (seedsWithinMs < this.#shared.config.openMs) state.lateMs = nowMs + seedsWithinMs;
+    bypassLateOpeners(this.#shared, state);
+    return this.#run();
   }
 
   receive(given: Parameters<Openings["receive"]>[0]): readonly OpeningEffect[] {
@@ -210,13 +215,15 @@ class BoundedOpenings implements Openings {
   }
 
   timer(nowMs: number): readonly OpeningEffect[] {
+    for (const state of this.#held.values()) if (state.lateMs !== undefined && state.lateMs <= nowMs) findLateOpeners(this.#shared, state);
     for (const state of this.#held.values()) if (state.dueMs !== undefined && state.dueMs <= nowMs) this.#fallBack(state, nowMs);
     return this.#run();
   }
 
   get dueMs(): number | undefined {
     let least: number | undefined;
-    for (const { dueMs } of this.#held.values()) if (dueMs !== undefined && (least === undefined || dueMs < least)) least = dueMs;
+    for (const { dueMs, lateMs = dueMs } of this.#held.values())
+      if (lateMs !== undefined && (least === undefined || lateMs < least)) least = lateMs;
     return least;
   }
 

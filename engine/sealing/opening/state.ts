@@ -19,6 +19,8 @@ export interface PositionState {
   readonly item: SealedItem;
   /** The validator that combines the shares and broadcasts the seed. */
   readonly opener: ValidatorIndex;
+  /** O6: its opener is late, so we gather the shares ourselves. */
+  isBypassed: boolean;
   opening: Opening | undefined;
   result: OpenResult | undefined;
   /** One share per validator; emptied when the position is open and nobody is under suspicion. */
@@ -64,6 +66,8 @@ export interface BlockState {
   isFallBack: boolean;
   /** When the fall-back begins or repeats; undefined while the block is not final or when it is open. */
   dueMs: number | undefined;
+  /** O6: when the openers that have sent nothing are late; undefined like `dueMs`, and after that time. */
+  lateMs: number | undefined;
   backOff: number;
   isDropped: boolean;
   /** Validators that sent a provably wrong share. Only proven shares are accepted from them. */
@@ -119,6 +123,8 @@ export interface Shared {
   /** Validators that were caught in some block or never cleared a suspicion. Their shares are used last, and only in the fallback, until
    *  one proves correct. */
   readonly distrusted: Set<ValidatorIndex>;
+  /** O6: the late openers, the oldest first, each with the number of blocks in which it is still bypassed. */
+  readonly late: Map<ValidatorIndex, number>;
   readonly jobs: Job[];
   effects: OpeningEffect[];
 }
@@ -131,6 +137,7 @@ export function createBlockState(shared: Shared, block: HeldBlock): BlockState {
       position,
       item,
       opener,
+      isBypassed: false,
       opening: undefined,
       result: undefined,
       shares: new Map(),
@@ -154,6 +161,7 @@ export function createBlockState(shared: Shared, block: HeldBlock): BlockState {
     isFinal: false,
     isFallBack: false,
     dueMs: undefined,
+    lateMs: undefined,
     backOff: 1,
     isDropped: false,
     caught: new Set(),
@@ -180,7 +188,7 @@ export const missingOf = (state: BlockState): readonly PositionState[] => state.
 
 /** Do we combine this position's shares ourselves? */
 export const isGathering = (shared: Shared, state: BlockState, position: PositionState): boolean =>
-  position.opener === shared.self || state.isFew || state.isFallBack;
+  position.opener === shared.self || state.isFew || state.isFallBack || position.isBypassed;
 
 /** Our own shares of these positions that are still of use. */
 export function ownSharesOf(state: BlockState, positions: readonly PositionState[]): readonly PositionedShare[] {

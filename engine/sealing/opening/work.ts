@@ -85,6 +85,7 @@ export function settle(shared: Shared, state: BlockState, position: PositionStat
   state.openedCount++;
   if (isComplete(state)) {
     state.dueMs = undefined;
+    state.lateMs = undefined;
     shared.effects.push({ type: "opened", blockHash: state.block.blockHash });
   }
   if (opening.type === "failed") position.suspects.clear();

@@ -51,6 +51,8 @@ export function runCluster(options: ClusterOptions): ClusterResult {
   const everybody = Array.from({ length: validatorCount }, (_, at) => index(at));
   const silent = new Set<number>(options.dead ?? []);
   const honest = everybody.filter((at) => !byzantineValidators.has(at) && !silent.has(at));
+  // O6: without faults, the random delays here would make honest openers late.
+  const seedsWithinMs = honest.length < everybody.length ? 30 : Number.POSITIVE_INFINITY;
   const nodes = everybody.map((self) => createOpenings({ suite: tested.suite, self, validatorCount, config }));
   const faults: string[] = [];
   const blamed = new Set<number>();
@@ -139,7 +141,7 @@ export function runCluster(options: ClusterOptions): ClusterResult {
         released[self]?.add(blockHash);
         perform(self, node.release({ blockHash, secretShare: keys.secretShares[self] }));
       });
-      at(releaseMs + prng.below(20), () => perform(self, node.finalize({ blockHash, nowMs })));
+      at(releaseMs + prng.below(20), () => perform(self, node.finalize({ blockHash, nowMs, seedsWithinMs })));
     }
   }
   const isDone = (): boolean => honest.every((self) => blocks.every(({ blockHash }) => nodes[self]?.openingsOf(blockHash) !== undefined));

@@ -1,0 +1,21 @@
+# Validator 3 gives its sealed transactions to validator 2 only, names them in its inclusion lists, and ignores requests. A leader needs
+# the list of validator 2, and must get its entries there although it has already asked validator 3.
+# Covers: LT5, SL2
+# yaml-language-server: $schema=../scenario.schema.json
+version: 1
+name: silent_list_author
+seed: 4742
+validators: 4
+protocol: { deltaMsMax: 10000 }
+sealing: { perSecond: 60, mix: { valid: 1 } }
+workload: { clients: 4, perSecond: 10, mix: { transfer: 1 } }
+byzantine:
+  - validator: 3
+    strategy: scheduled
+    schedule:
+      - { action: withhold, kinds: transactions, peers: [0, 1] }
+      - { action: withhold, kinds: response }
+      - { action: withhold, kinds: [vote, commit], as: follower }
+phases: { faultsMs: 7s }
+expectSpeed: { from: 3s }
+expect: pass
