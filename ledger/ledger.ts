@@ -15,6 +15,7 @@ import {
 import { fromHex, toHex } from "../types/bytes.ts";
 import type { Genesis } from "../types/genesis.ts";
 import { type ChainId, Height, type StateRoot } from "../types/ids.ts";
+import type { UpgradePlan } from "../types/modules/upgrade_plan.ts";
 import { SEALING_SUITES } from "../types/sealing/sealing.ts";
 import type { ShardThreads } from "../types/shards/port.ts";
 import { createCodeNames } from "../types/transactions/result_codes.ts";
@@ -35,6 +36,7 @@ import { wasmPairHasher } from "./tables/pair_hasher_wasm.ts";
 import { parseSealedTransaction } from "./transactions/sealed_bytes.ts";
 import { parseTransaction, readOpen, signatureOfOpen } from "./transactions/transaction_bytes.ts";
 import { feeOfOpen, openHidesSpending, spendingOfOpen } from "./transactions/transaction_cost.ts";
+import { type PlanTrial, tryPlan } from "./upgrades/plan_trial.ts";
 
 export interface LedgerOptions {
   readonly genesis: Genesis;
@@ -65,6 +67,8 @@ export interface Ledger extends Application {
   service(name: string): unknown;
   /** The declared modules and upgrade plans, after the last executed block. */
   readonly modules: ModulesReader;
+  /** UP12: what would become of the plan on the present state, which stays as it is. */
+  tryPlan(plan: UpgradePlan): PlanTrial;
 }
 
 export function createLedger(options: LedgerOptions): Ledger {
@@ -141,6 +145,7 @@ export function createLedgerWithLimits(options: LedgerOptions, limits: LedgerLim
     snapshot: () => takeSnapshot(state, root),
     planOf: (manifest, wanted) => planOfManifest(manifest, wanted, stateOptions),
     restore,
+    tryPlan: (plan) => tryPlan(plan, takeSnapshot(state, root), stateOptions),
     service: (name) => executor.dispatch.service(name),
     modules: createModulesReader(() => ({ state, runtime: executor.runtime, upgrades: executor.upgrades, meter: executor.terms.meter })),
   };

@@ -9,6 +9,7 @@ import { bytesEqual, toHex } from "../types/bytes.ts";
 import { type Codec, defineCodec, ssz } from "../types/codec.ts";
 import { Height, type StateRoot } from "../types/ids.ts";
 import { FIELD_DEPTHS } from "../types/modules/legacy.ts";
+import type { PlannedModule } from "../types/modules/upgrade_plan.ts";
 import { SHARDS_MAX } from "../types/shards/limits.ts";
 import { bytesOfChunk, type Chunk } from "../types/sync/chunk.ts";
 import { readInteger } from "./bank/amounts.ts";
@@ -144,13 +145,21 @@ export const MANIFEST_CODECS: readonly Codec<SnapshotManifest>[] = [
   shardsManifestCodec,
 ];
 
+const decodeManifest = (bytes: Uint8Array) => MANIFEST_CODECS.find(({ version }) => version === bytes[0])?.decode(bytes);
+
+/** The active modules that a manifest lists, unverified. Empty if it does not decode. */
+export function modulesOfManifest(bytes: Uint8Array): readonly PlannedModule[] {
+  const decoded = decodeManifest(bytes);
+  return (decoded?.ok === true ? decoded.value.tree?.modules.map(({ planned }) => planned) : undefined) ?? [];
+}
+
 /** Undefined unless the bytes are a manifest of this chain that reaches `root`. Throws MissingModulesError (UP7). */
 function readManifest(
   bytes: Uint8Array,
   root: StateRoot,
   { chainId, modules }: Pick<StateOptions, "chainId" | "modules">,
 ): SnapshotManifest | undefined {
-  const decoded = MANIFEST_CODECS.find(({ version }) => version === bytes[0])?.decode(bytes);
+  const decoded = decodeManifest(bytes);
   if (decoded?.ok !== true) return undefined;
   const manifest = decoded.value;
   // MK16: the four nodes under field 4 of a state with modules would pass as a meta record, but they do not start with the chain id.

@@ -114,6 +114,7 @@ export const MODULES: readonly ModuleEntry[] = [
   },
   {
     api: rent,
+    isPrivileged: true,
     state: () => import("./rent/state/index.ts"),
     node: () => import("./rent/node.ts"),
     sim: () => import("./rent/sim/index.ts"),

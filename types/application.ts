@@ -306,7 +306,7 @@ export interface Queries {
   missingModules(): MissingModules | undefined;
   /** MK42: the free transactions that this validator owes, also those that it has sent and that are not executed yet. */
   dueTransactions(holder: KeyHolder): readonly DueTransaction[];
-  /** MK45: true while `execute` would block on the verification of a proof. Ask again after the input `proofsVerified`. */
+  /** MK45: true while `execute` would block on the verification of a proof, or its node is still loading a module. Ask again after the input `proofsVerified`. */
   isAwaitingProofs(block: NextBlock): boolean;
   /** FF15: the height from which fast finality is on; 0 is genesis. Undefined: it is off, or that height is not executed yet. */
   fastFromHeight(): Height | undefined;

@@ -78,6 +78,14 @@ export class Upgrades {
     tree.setRecord({ sequence: record.sequence, pending: undefined, last: { plan, isApplied: applyPlan(plan, this.#parts) } });
   }
 
+  /** UP12: applies the plan now, so this must be a copy of the state. Returns why it was dropped, if it was. */
+  tryOnCopy(plan: UpgradePlan): string | undefined {
+    this.#runtime.beginBlock({ height: plan.height, timeMs: this.#state.meta.timeMs });
+    if (applyPlan(plan, this.#parts)) return undefined;
+    const [first] = this.#runtime.frame.takeFailures();
+    return `${first?.module ?? "kernel"}: ${first?.message.split("\n")[0]?.replace(/^\w*Error: /, "") ?? ""}`;
+  }
+
   /** UP8. Throws MissingModulesError, and GenesisPlanError for a plan that cannot be applied. */
   applyGenesisPlan(plan: UpgradePlan): void {
     assert(plan.height === 0 && plan.sequence === 0, "UP8: the plan of a genesis has height and sequence 0");

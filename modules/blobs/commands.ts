@@ -15,6 +15,7 @@ import { BLOB_BYTES_MAX, SAMPLING_BITS } from "../../types/blobs/layout.ts";
 type ReadChoice = TrustChoice & JsonChoice;
 
 export const commands: ModuleCommands = {
+  planDefaults: ({ feePerTransaction }) => ({ feePerKib: BigInt(feePerTransaction), certifyMs: 60_000, keepMs: 86_400_000 }),
   add(program) {
     const parent = program.command("blob").description("data that validators store in pieces").helpGroup(HELP_GROUPS.accounts);
     withTrustOptions(parent.command("put"))

@@ -25,6 +25,7 @@ type SendChoice = SignChoice & { readonly hex?: true; readonly file?: true; read
 type FollowChoice = ReadChoice & { readonly first?: string; readonly after?: string; readonly once?: true };
 
 export const commands: ModuleCommands = {
+  planDefaults: ({ amountOf }) => ({ deposit: amountOf(0) }),
   add(program) {
     const parent = program.command("namespace").description("logs that the chain orders for rollups").helpGroup(HELP_GROUPS.accounts);
     withSigner(parent.command("open"))

@@ -14,6 +14,7 @@ import { SYMBOL_RULE } from "../../types/assets/symbols.ts";
 type Options = SignerChoice & JsonChoice;
 
 export const commands: ModuleCommands = {
+  planDefaults: () => ({ assets: "" }),
   add,
   examples: {
     "asset list": ["asset list"],

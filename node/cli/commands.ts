@@ -27,6 +27,16 @@ export interface ModuleCommands {
     | undefined;
   /** The "parameters" that `upgrade plan` writes. Null stands for a value that the operators must fill in. */
   readonly planDraft?: ((choice: NodeChoice) => Promise<unknown>) | undefined;
+  /** Values for the parameters that the draft would leave null. */
+  readonly planDefaults?: ((terms: PlanTerms) => Readonly<Record<string, unknown>>) | undefined;
+}
+
+/** What defaults for prices and deposits are derived from. */
+export interface PlanTerms {
+  readonly feePerTransaction: number;
+  readonly feePerOperation: number;
+  /** 10^exponent whole units of the fee asset, in smallest units and at least 1. Undefined if genesis does not list that asset. */
+  readonly amountOf: (exponent: number) => bigint | undefined;
 }
 
 /** What the command line needs of one entry of the module list. */

@@ -3,7 +3,7 @@
  *  sources run. This file never creates one. */
 
 import { createHash } from "node:crypto";
-import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { closeSync, existsSync, openSync, readdirSync, readSync } from "node:fs";
 import { dirname, join } from "node:path";
 import process from "node:process";
 import { fileURLToPath, pathToFileURL } from "node:url";
@@ -12,6 +12,7 @@ import { CACHE, OWN_RUNTIME, PROJECT_ROOT } from "./paths.ts";
 
 export const PREBUILT_PROGRAMS = [
   "scripts/programs/validator.ts",
+  "scripts/programs/validator_node.ts",
   "scripts/programs/builder.ts",
   "scripts/programs/testnet.ts",
   "scripts/programs/sealstone.ts",
@@ -81,14 +82,28 @@ export function prebuildNameOf(root: string): string | undefined {
   }
 }
 
+/** For a path below one of the PREBUILT_FOLDERS. */
+export const isPrebuildSource = (file: string): boolean => file.endsWith(".ts") && !/^modules[\\/]\w+[\\/]test[\\/]/.test(file);
+
 function hashOfSources(root: string): string {
   const sources = PREBUILT_FOLDERS.flatMap((folder) =>
-    readdirSync(join(root, folder), { recursive: true, encoding: "utf8" }).map((file) => join(folder, file)),
-  ).filter((file) => file.endsWith(".ts"));
+    readdirSync(join(root, folder), { recursive: true, encoding: "utf8" }).map((file) => `${folder}/${file}`),
+  ).filter(isPrebuildSource);
   const hash = createHash("sha256").update(root);
+  // A buffer for each file would cost every start a full garbage collection.
+  const buffer = Buffer.allocUnsafe(1 << 18);
   for (const file of [INSTALLED, "package-lock.json", "package.json", "tsconfig.json", ...sources.sort()]) {
-    const bytes = readFileSync(join(root, file));
-    hash.update(`\0${file}\0${bytes.length}\0`).update(bytes);
+    const descriptor = openSync(`${root}/${file}`, "r");
+    let length = 0;
+    try {
+      for (let count = readSync(descriptor, buffer); count > 0; count = readSync(descriptor, buffer)) {
+        hash.update(buffer.subarray(0, count));
+        length += count;
+      }
+    } finally {
+      closeSync(descriptor);
+    }
+    hash.update(`\0${file}\0${length}\0`);
   }
   return hash.digest("hex");
 }

@@ -5,6 +5,7 @@ import { areParametersOfOneFormat, type ChainParameters, FIRST_RULES_PARAMETERS 
 import { GENESIS_ASSETS_MAX } from "../../types/limits.ts";
 import { DEFAULT_MEMBERS_PARAMETERS, type MembersParameters } from "../../types/members/members.ts";
 import { FIRST_RULES } from "../../types/protocol_rules.ts";
+import { usageFailure } from "../command/failure.ts";
 import {
   ASSETS_ABOUT,
   application,
@@ -23,7 +24,9 @@ import {
   timeMs,
 } from "./genesis_file.ts";
 import { resolveVenue, templateAsset, templateBalances, templateMarkets, templateRegistrar } from "./genesis_venue.ts";
-import { readJsonFile, type Warn } from "./json_file.ts";
+import { describeIssues, readJsonFile, type Warn } from "./json_file.ts";
+import type { PlannableEntry } from "./named_modules.ts";
+import { hasNamedModules, withEncodedPlan } from "./template_plan.ts";
 
 const FIRST_CHAIN: ChainParameters = { ...DEFAULT_PARAMETERS, feePerTransaction: 0, feePerOperation: 0, ...FIRST_RULES_PARAMETERS };
 
@@ -46,20 +49,34 @@ export const genesisTemplateSchema = strict({
     .partial()
     .transform((chosen): MembersParameters => ({ ...DEFAULT_MEMBERS_PARAMETERS, ...definedOf(chosen) }))
     .optional(),
-  plan: planSchema.transform(planFromJson).optional(),
+  plan: planSchema
+    .transform(planFromJson)
+    .optional()
+    .describe('Modules that are active from the start: as in a genesis, or the JSON of a plan file, whose modules have a "name".'),
 }).transform((template, context) => {
   const { assets: _assets, balances: _balances, registrar: _registrar, markets: _markets, plan: _plan, ...rest } = template;
   return { ...rest, ...resolveVenue(template, context) };
 });
 
-/** Throws CommandFailure "usage" naming every mistake by its path. Calls `warn` for a time that is valid but probably has the wrong unit.
- *  `complete` may add defaults to the JSON before it is validated. */
+interface TemplateContext {
+  /** Those that its plan may name. */
+  readonly modules?: readonly PlannableEntry[];
+  /** May add defaults to the JSON before it is validated. */
+  readonly complete?: (json: unknown) => unknown;
+}
+
+/** Throws CommandFailure "usage" naming every mistake by its path. Calls `warn` for a time that is valid but probably has the wrong unit. */
 export async function readTemplate(
   path: string,
   warn: Warn,
-  complete = (json: unknown): unknown => json,
+  { modules = [], complete = (json) => json }: TemplateContext = {},
 ): Promise<z.output<typeof genesisTemplateSchema>> {
-  const template = await readJsonFile(path, "template", z.preprocess(complete, genesisTemplateSchema), warn);
+  const json = await readJsonFile(path, "template", z.unknown(), warn);
+  const parsed = genesisTemplateSchema.safeParse(
+    complete(hasNamedModules(json) ? await withEncodedPlan(json, { path, entries: modules }) : json),
+  );
+  if (!parsed.success) throw usageFailure(`template ${path} has mistakes:\n${describeIssues(parsed.error).join("\n")}`);
+  const template = parsed.data;
   const { timeMs = 0 } = template;
   for (const { unit, ms } of OTHER_UNITS) {
     const meantMs = Math.floor(timeMs * ms);

@@ -7,7 +7,7 @@ const DIGITS = /^(0|[1-9][0-9]*)$/;
 const DECIMAL = /^([0-9]+)(?:\.([0-9]+))?(?:[eE]\+?([0-9]{1,3}))?$/;
 /** Matches underscores, spaces and apostrophes between digits. A comma or a point may group digits or begin a fraction, so neither is
  *  removed. */
-const GROUPING = /(?<=[0-9])[_\s'’](?=[0-9])/g;
+const GROUPING = /(?<=[0-9])[_\s'\u2019](?=[0-9])/g;
 
 /** The whole number that `text` writes in any decimal notation: "1000000", "1_000_000", "1e6", "1.5e6". Undefined for everything else. */
 export function wholeNumberOf(text: string): bigint | undefined {

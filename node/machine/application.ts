@@ -12,6 +12,7 @@ import { WrongInheritance } from "../../ledger/modules/hooks.ts";
 import type { ModuleState } from "../../ledger/modules/interface.ts";
 import type { Switches } from "../../ledger/modules/legacy.ts";
 import { createNullApplication } from "../../ledger/null_application.ts";
+import { modulesOfManifest } from "../../ledger/snapshot.ts";
 import { missingModulesOf } from "../../ledger/upgrades/known_modules.ts";
 import { GenesisPlanError } from "../../ledger/upgrades/upgrades.ts";
 import type { Application } from "../../types/application.ts";
@@ -24,17 +25,21 @@ import type { NodeConfig } from "../config/config.ts";
 import { readStateFile, stateFailure, stateFileOf } from "../config/state_file.ts";
 import { switchesOf, withMembers, withSwitch } from "../config/switches.ts";
 import type { NodeModuleEntry } from "../modules/entry.ts";
-import { loadStates } from "../modules/entry.ts";
+import { createModuleLoader, type ModuleLoader } from "../modules/loader.ts";
 import type { ExecutionListener, LedgerReader, ServiceContext } from "../modules/service.ts";
 import type { Logger } from "../operator/logger.ts";
 import { createCertifiedAccounts } from "../rpc/readers/certified_accounts.ts";
 import { loadBlsSuite } from "./bls_suite.ts";
+import { gateLedger, type ModuleGate, OPEN_GATE } from "./module_gate.ts";
 import { loadPairHasher } from "./pair_hasher.ts";
 
 export interface NodeApplication {
   readonly application: Application;
   /** Undefined where the application is no ledger. */
   readonly ledger: LedgerReader | undefined;
+  /** NM10: whoever restores a snapshot or executes blocks must use it. */
+  readonly gate: ModuleGate;
+  readonly loadModules: ModuleLoader["load"];
   /** RV1: that of the last executed block. */
   readonly revision: () => number;
   /** The state that proofs are made against. Undefined until a header names one. */
@@ -74,7 +79,8 @@ export async function createApplication(chain: ApplicationChain, log: Pick<Logge
   const { genesis, chainId, switches, shardThreads, proofVerifiers } = chain;
   const hasher = await loadPairHasher(log);
   useHashPairs(hasher.hashPairs);
-  const modules = await loadStates(chain.modules);
+  const loader = await createModuleLoader(chain.modules);
+  const modules = loader.states;
   switch (genesis.application) {
     case "ledger": {
       requireStartable(genesis, modules);
@@ -83,13 +89,15 @@ export async function createApplication(chain: ApplicationChain, log: Pick<Logge
       }
       const suites = { bls: (await loadBlsSuite()).suite, verifyEd25519 };
       const options = { genesis, chainId, modules, switches, hasher, suites, shardThreads, proofVerifiers, indexSeed: randomBytes(32) };
-      return ledgerApplication(startLedger(chain.stateFile, options));
+      return ledgerApplication(await startLedger(chain.stateFile, options, loader), loader);
     }
     case "null":
       requireStartable(withMembers(genesis, switches.members), modules);
       return {
         application: createNullApplication({ chainId, finality: finalityOf(genesis), revision: revisionOf(genesis) }),
         ledger: undefined,
+        gate: OPEN_GATE,
+        loadModules: loader.load,
         revision: () => revisionOf(genesis),
         certified: () => undefined,
         isCertifiedStale: () => false,
@@ -145,16 +153,19 @@ const FAILED_CONTENT: ReadonlySet<string> = new Set<TransactionCodeName>([
   "returned",
 ]);
 
-function ledgerApplication(ledger: Ledger): NodeApplication {
+function ledgerApplication(ledger: Ledger, loader: ModuleLoader): NodeApplication {
   const certified = createCertifiedAccounts(
     () => ledger.query("frozenState"),
     () => ledger.query("fastFromHeight") !== undefined,
   );
-  const watched = observed(ledger);
+  const { gated, gate } = gateLedger(ledger, loader);
+  const watched = observed(gated);
   watched.listen({ onExecuted: ({ height }) => certified.noteExecuted(height, performance.now()) });
   return {
     ...watched,
     ledger,
+    gate,
+    loadModules: loader.load,
     revision: () => ledger.modules.revision,
     certified: certified.encoded,
     isCertifiedStale: certified.isStale,
@@ -163,9 +174,13 @@ function ledgerApplication(ledger: Ledger): NodeApplication {
   };
 }
 
-function startLedger(stateFile: string, options: LedgerOptions): Ledger {
+async function startLedger(stateFile: string, options: LedgerOptions, loader: ModuleLoader): Promise<Ledger> {
+  const { origin, plan } = options.genesis;
   try {
-    return createLedger({ ...options, readInheritance: () => readStateFile(stateFile) });
+    // The ledger keeps its options, and must not keep the state file with them.
+    const unread = origin === undefined ? [] : [readStateFile(stateFile)];
+    await loader.load([...(plan?.modules ?? []), ...unread.flatMap(({ manifest }) => modulesOfManifest(manifest))]);
+    return createLedger({ ...options, readInheritance: () => unread.pop() ?? readStateFile(stateFile) });
   } catch (error) {
     if (error instanceof GenesisPlanError) throw new CommandFailure("usage", `genesis: its "plan" cannot be applied:\n${error.message}`);
     throw error instanceof WrongInheritance ? stateFailure(stateFile, error) : error;

@@ -9,6 +9,7 @@ import {
   type RecoveryOptions,
   type RecoveryResult,
   recoverReplica,
+  recoverySteps,
 } from "../../engine/replica/blocks/recovery.ts";
 import type { OperationEntry } from "../../engine/replica/interface.ts";
 import type { Files } from "../../storage/files/files.ts";
@@ -18,6 +19,7 @@ import { EXECUTION_LAG_MAX } from "../../types/limits.ts";
 import { CommandFailure } from "../command/failure.ts";
 import { openFailure, saveFailure } from "../driver/store_errors.ts";
 import type { Logger } from "../operator/logger.ts";
+import type { ModuleGate } from "./module_gate.ts";
 
 export interface OpenStoreOptions {
   readonly directory: string;
@@ -49,6 +51,8 @@ interface StoreRecoveryOptions extends ReplayOptions {
   readonly store: Store;
   readonly directory: string;
   readonly log: Logger;
+  /** NM10: awaited before the snapshot and before each block. */
+  readonly loadDue?: ModuleGate["loadDue"];
 }
 
 export async function recoverFromStore(options: StoreRecoveryOptions): Promise<RecoveredReplica> {
@@ -57,9 +61,9 @@ export async function recoverFromStore(options: StoreRecoveryOptions): Promise<R
   for (const repair of store.recovered.repairs) log.warn({ repair }, "store repaired");
   const { snapshot } = store.recovered;
   const startedMs = performance.now();
-  const { result, derived } = replayStore(options);
+  const result = await replayLoading(options);
   if (!result.ok) throw new CommandFailure("safety", `store ${directory}: ${failureText(result.failure)}`);
-  const { replaced } = result;
+  const { replaced, derived } = result;
   if (replaced.length > 0) {
     log.warn(
       { from: replaced[0]?.height, count: replaced.length },
@@ -92,13 +96,26 @@ export function chooseSnapshot(store: Pick<Store, "recovered" | "blockAt" | "rec
 /** The synchronous, read-only part of recovery: replays the store's final blocks. `derived` holds the operations that the log lacks,
  *  which must be saved before the replica starts. */
 export function replayStore(options: ReplayOptions): { readonly result: RecoveryResult; readonly derived: readonly OperationEntry[] } {
-  const { store, ...rest } = options;
-  const result = recoverReplica({
-    ...rest,
-    source: { ...store.recovered, blockAt: (height) => store.blockAt(height), operation: (height) => store.operation(height) },
-  });
+  const result = recoverReplica(withSource(options));
   return { result, derived: result.ok ? result.derived : [] };
 }
+
+async function replayLoading(options: StoreRecoveryOptions): Promise<RecoveryResult> {
+  const { store, loadDue } = options;
+  await loadDue?.(store.recovered.snapshot?.manifest);
+  const steps = recoverySteps(withSource(options));
+  for (;;) {
+    const step = steps.next();
+    const loading = loadDue?.();
+    if (loading !== undefined) await loading;
+    if (step.done === true) return step.value;
+  }
+}
+
+const withSource = ({ store, ...rest }: ReplayOptions): RecoveryOptions => ({
+  ...rest,
+  source: { ...store.recovered, blockAt: (height) => store.blockAt(height), operation: (height) => store.operation(height) },
+});
 
 async function written(saving: Promise<void>): Promise<void> {
   try {

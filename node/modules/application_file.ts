@@ -22,6 +22,7 @@ export interface ApplicationEntry {
   readonly api: ModuleApi;
   /** Undefined for a file that exports `states`. */
   readonly application: DefinedApplication | undefined;
+  readonly isPrivileged?: boolean | undefined;
   readonly state: () => Promise<{ readonly state: ModuleState }>;
 }
 
@@ -48,7 +49,7 @@ export async function loadApplication(path: string, { copy }: { readonly copy?: 
     // RV5: the JSON has no costs, and neither has a declaration of an older copy.
     const { costs = rebuilt.api.costs } = given.api as Partial<ModuleApi>;
     const api = { ...rebuilt.api, costs, queries: withOutputs(rebuilt.api, given.api) };
-    return { api, application, state: () => Promise.resolve({ state: { ...given, api } }) };
+    return { api, application, isPrivileged: given.isPrivileged, state: () => Promise.resolve({ state: { ...given, api } }) };
   };
   const { application = exports.default, states } = exports;
   const versions = isApplication(application)

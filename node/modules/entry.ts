@@ -7,6 +7,8 @@ import type { NodeModule } from "./interface.ts";
 export interface NodeModuleEntry {
   readonly api: ModuleApi;
   readonly state: () => Promise<{ readonly state: ModuleState }>;
+  /** As in its state. State sync needs it to check a snapshot's manifest before the state is loaded. */
+  readonly isPrivileged?: boolean | undefined;
   readonly node?: () => Promise<{ readonly node: NodeModule }>;
 }
 

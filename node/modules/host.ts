@@ -22,7 +22,7 @@ export interface ModuleHost extends Required<ModuleService> {
 
 const KERNEL_PART: NodePart = { api: { id: KERNEL_ID, name: "kernel", legacy: undefined }, node: kernelNode as NodeModule };
 
-/** NM2: imports every node part now, because a block that activates a module cannot wait for an import. Where the list has several versions of a
+/** NM2: imports every node part now, because their routes and metrics exist on every chain. Where the list has several versions of a
  *  module, the last node part serves them all. The kernel's part comes last, so that the path of a declared query hides no other route. */
 export async function loadNodeParts(entries: readonly NodeModuleEntry[]): Promise<readonly NodePart[]> {
   const loaded = await Promise.all(entries.flatMap(({ api, node }) => node?.().then((part) => ({ api, node: part.node })) ?? []));

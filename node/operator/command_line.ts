@@ -211,10 +211,10 @@ async function makeGenesis(arguments_: readonly string[], builtIn: Modules): Pro
   const warn = (message: string): void => void process.stderr.write(`${message}\n`);
   const { template: templateFile, "from-store": configFile, application: applicationFile } = values;
   if (templateFile === undefined && configFile === undefined) throw new CommandFailure("usage", TEMPLATE_NEEDED);
-  const template = templateFile === undefined ? genesisTemplateSchema.parse({}) : await readTemplate(templateFile, warn);
+  const modules = await withApplication(builtIn, applicationFile);
+  const template = templateFile === undefined ? genesisTemplateSchema.parse({}) : await readTemplate(templateFile, warn, { modules });
   const validators: ValidatorJson[] = [];
   for (const file of words) validators.push(await readValidator(file, warn));
-  const modules = await withApplication(builtIn, applicationFile);
   const successor = configFile === undefined ? undefined : await readSuccessor({ configFile, templateFile, path, modules });
   const genesis = await createGenesis({ name, template, validators, modules, applicationFile, successor, ...chosen, defaultRevision: 0 });
   const older = chosen.revision === undefined && describeOlderRevision(Math.max(revisionOf(genesis), successor?.revision ?? 0));

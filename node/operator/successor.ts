@@ -79,6 +79,7 @@ async function execute(store: Store, config: NodeConfig, chain: ApplicationChain
   const suite = takesSealed(genesis) ? await loadSealingSuite() : undefined;
   const sealing = suite && createSealingOptions({ ...observer, sealing: { suite, secretKey: undefined } });
   await recoverFromStore({
+    loadDue: created.gate.loadDue,
     store,
     application,
     verifyEd25519,

@@ -19,10 +19,17 @@ import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
 import type { Plugin } from "esbuild";
 import { PROJECT_ROOT } from "../../node/command/paths.ts";
-import { entryNameOf, PREBUILT_FOLDERS, PREBUILT_PROGRAMS, prebuildDirectory } from "../../node/command/prebuild.ts";
+import {
+  entryNameOf,
+  isPrebuildSource,
+  PREBUILT_FOLDERS,
+  PREBUILT_PROGRAMS,
+  type PrebuiltProgram,
+  prebuildDirectory,
+} from "../../node/command/prebuild.ts";
 import { assert } from "../../types/assert.ts";
 
-/** Running programs load parts of their prebuild lazily, so earlier ones are kept for a while. Each has about 5 MB. */
+/** Running programs load parts of their prebuild lazily, so earlier ones are kept for a while. Each has about 20 MB. */
 export const PREBUILDS_MAX = 32;
 
 /** These packages load binaries relative to their own path. */
@@ -30,15 +37,34 @@ const NATIVE_PACKAGES = ["sodium-native", "@chainsafe/blst", "@chainsafe/hashtre
 /** For packages that are written as CommonJS. */
 const REQUIRE = 'import { createRequire as requireAt } from "node:module"; const require = requireAt(import.meta.url);';
 
-/** Worker threads and data files resolve relative to the module's source. */
-const SOURCE_URLS: Plugin = {
-  name: "source URLs",
+/** It has a build of its own. In the common one it would link hundreds of chunks, which took a third of its start. */
+const NODE_PROGRAM: PrebuiltProgram = "scripts/programs/validator_node.ts";
+/** The bundler makes a chunk for each set of lazy imports that share code. If all parts of modules import these, they are one chunk. */
+const NODE_BASE = ["node/operator/validator_process.ts", "node/operator/command_line.ts", "modules/index.ts"];
+const MODULE_PART = /[\\/]modules[\\/]\w+[\\/](node|(node|state)[\\/]index)\.ts$/;
+
+/** Worker threads and data files resolve relative to the module's source. `base` is added to the imports of each module's part. */
+const sourcesWith = (base: readonly string[]): Plugin => ({
+  name: "sources",
   setup(build) {
+    const imports = base.map((file) => `\nimport ${JSON.stringify(join(PROJECT_ROOT, file))};`).join("");
     build.onLoad({ filter: /\.ts$/ }, ({ path }) => {
       const places = { url: pathToFileURL(path).href, dirname: dirname(path), filename: path };
       const place = (_: string, name: keyof typeof places): string => JSON.stringify(places[name]);
-      return { loader: "ts", contents: readFileSync(path, "utf8").replace(/import\.meta\.(url|dirname|filename)/g, place) };
+      const source = readFileSync(path, "utf8").replace(/import\.meta\.(url|dirname|filename)/g, place);
+      return { loader: "ts", contents: MODULE_PART.test(path) ? source + imports : source };
     });
+  },
+});
+
+/** A running validator never loads these parts of modules. */
+const WITHOUT_SIMULATION_AND_COMMANDS: Plugin = {
+  name: "without simulation and commands",
+  setup(build) {
+    build.onResolve({ filter: /^\.\/\w+\/(sim|commands)\b/ }, ({ path, resolveDir }) => ({
+      path: pathToFileURL(join(resolveDir, path)).href,
+      external: true,
+    }));
   },
 };
 
@@ -55,14 +81,22 @@ export async function makePrebuild(place: string, isCurrent: () => boolean): Pro
   mkdirSync(dirname(place), { recursive: true });
   const beside = mkdtempSync(`${place}-`);
   try {
-    const { metafile } = await build({
-      entryPoints: PREBUILT_PROGRAMS.map((program) => ({ in: join(PROJECT_ROOT, program), out: entryNameOf(program) })),
-      ...{ absWorkingDir: PROJECT_ROOT, outdir: beside, outExtension: { ".js": ".mjs" }, metafile: true, logLevel: "silent" },
-      ...{ bundle: true, splitting: true, format: "esm", platform: "node", target: "esnext" },
-      ...{ external: NATIVE_PACKAGES, banner: { js: REQUIRE }, plugins: [SOURCE_URLS] },
-    });
-    for (const input of Object.keys(metafile.inputs)) {
-      const isNamed = input.includes("node_modules/") || (PREBUILT_FOLDERS.includes(input.split("/")[0] ?? "") && input.endsWith(".ts"));
+    const bundle = (programs: readonly PrebuiltProgram[], plugins: Plugin[]) =>
+      build({
+        entryPoints: programs.map((program) => ({ in: join(PROJECT_ROOT, program), out: entryNameOf(program) })),
+        ...{ absWorkingDir: PROJECT_ROOT, outdir: beside, outExtension: { ".js": ".mjs" }, metafile: true, logLevel: "silent" },
+        ...{ bundle: true, splitting: true, format: "esm", platform: "node", target: "esnext" },
+        ...{ external: NATIVE_PACKAGES, banner: { js: REQUIRE }, plugins },
+        // A node keeps its source in memory, at two bytes a character if one comment is not ASCII. Names stay, for stack traces.
+        ...(programs.includes(NODE_PROGRAM) && { minifyWhitespace: true, lineLimit: 200, legalComments: "none" as const }),
+      });
+    const others = PREBUILT_PROGRAMS.filter((program) => program !== NODE_PROGRAM);
+    const built = [
+      await bundle(others, [sourcesWith([])]),
+      await bundle([NODE_PROGRAM], [sourcesWith(NODE_BASE), WITHOUT_SIMULATION_AND_COMMANDS]),
+    ];
+    for (const input of built.flatMap(({ metafile }) => Object.keys(metafile.inputs))) {
+      const isNamed = input.includes("node_modules/") || (PREBUILT_FOLDERS.includes(input.split("/")[0] ?? "") && isPrebuildSource(input));
       assert(isNamed, `a change of ${input} changes the name of the prebuild`);
     }
     // The user who installs is often not the one who runs it.

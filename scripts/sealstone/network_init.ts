@@ -12,6 +12,7 @@ import { type JsonChoice, printResult } from "../../node/command/result.ts";
 import { revisionChoiceOf } from "../../node/command/revision_option.ts";
 import { chainName, type ValidatorJson } from "../../node/config/genesis_file.ts";
 import { genesisTemplateSchema, readTemplate } from "../../node/config/genesis_template.ts";
+import type { PlannableEntry } from "../../node/config/named_modules.ts";
 import { withApplication } from "../../node/modules/application_file.ts";
 import { createGenesis, type GenesisTemplate } from "../../node/operator/new_genesis.ts";
 import { writeDeployment } from "../../testnet/export/deployment.ts";
@@ -58,10 +59,10 @@ export async function initNetwork(directory: string, options: InitOptions): Prom
   const [nameError] = chainName.safeParse(name).error?.issues ?? [];
   if (nameError !== undefined) throw usageFailure(`--name ${nameError.message}`);
   const [issuer, funded] = [newAccount("issuer.seed"), newAccount("account.seed")];
-  const template = withFunds(await templateOf(options.template, issuer.id), funded.id);
+  const modules = await withApplication(MODULES, applicationFile);
+  const template = withFunds(await templateOf(options.template, issuer.id, modules), funded.id);
   const isIssuing = template.assets.some((asset) => asset.issuer === issuer.id);
   const isFunded = template.balances.some(({ account }) => account === funded.id);
-  const modules = await withApplication(MODULES, applicationFile);
   const written = await writeDeployment(target, {
     genesisOf: (validators) =>
       createGenesis({
@@ -118,9 +119,13 @@ function newAccount(seedFile: string): NewAccount & { readonly seed: string } {
   return { id: toHex<AccountId>(ed25519PublicKeyOf(seed)), seedFile, seed: toHex(seed) };
 }
 
-function templateOf(file: string | undefined, issuer: AccountId): Promise<GenesisTemplate> | GenesisTemplate {
+function templateOf(
+  file: string | undefined,
+  issuer: AccountId,
+  modules: readonly PlannableEntry[],
+): Promise<GenesisTemplate> | GenesisTemplate {
   const complete = (json: unknown): unknown => withDefaults(json, issuer);
-  return file === undefined ? genesisTemplateSchema.parse(complete({})) : readTemplate(file, warn, complete);
+  return file === undefined ? genesisTemplateSchema.parse(complete({})) : readTemplate(file, warn, { modules, complete });
 }
 
 /** Turns sealing on, and gives a template without assets a fee asset and markets. Markets begin in version 2. What is malformed is left for the schema to report. */

@@ -19,6 +19,7 @@ import { type JsonChoice, printResult } from "../../node/command/result.ts";
 import { PASSPHRASE_ENV, readConfig } from "../../node/config/config.ts";
 import { readGenesis } from "../../node/config/genesis_file.ts";
 import { readKeyFile } from "../../node/config/key_store.ts";
+import { type PlannableModule, plannableOf } from "../../node/config/named_modules.ts";
 import { readPassphrase } from "../../node/config/passphrase.ts";
 import { withApplication } from "../../node/modules/application_file.ts";
 import { describePlan } from "../../node/rpc/modules/upgrades.ts";
@@ -28,7 +29,7 @@ import { type ModulesResponse, planCheckRoute } from "../../types/rpc/module_rou
 import { isQuorum } from "../../types/votes/validator_set.ts";
 import { fetchModules } from "./module.ts";
 import { draftPlan } from "./upgrade_draft.ts";
-import { isSamePlan, type PlanFile, type PlannableModule, readPlanFile, signatureFileText } from "./upgrade_files.ts";
+import { isSamePlan, type PlanFile, readPlanFile, signatureFileText } from "./upgrade_files.ts";
 import { planText, upgradesText } from "./upgrade_text.ts";
 
 interface PlanOptions extends JsonChoice {
@@ -44,6 +45,7 @@ interface SignOptions extends PlanOptions {
 
 interface SubmitOptions extends NodeChoice, PlanOptions {
   readonly seedFile?: string;
+  readonly force?: boolean;
 }
 
 const APPLICATION = ["--application <file>", "your own application, if a plan file names it"] as const;
@@ -79,6 +81,7 @@ export function addUpgrade(program: Command, ending: Ending): void {
     .argument("<files...>", "the signature files, and optionally the plan file that they must match")
     .option("--seed-file <file>", "any account, which pays the fee (otherwise SEALSTONE_SEED)")
     .addOption(fromOption())
+    .option("--force", "submit a plan that the present state would drop, because the state will change before its height")
     .option(...APPLICATION)
     .addOption(nodeOption())
     .action(async (files: readonly string[], options: SubmitOptions) => {
@@ -152,6 +155,7 @@ async function show(files: readonly string[], options: NodeChoice & PlanOptions)
   printResult({ chainId, height, nextSequence, active, pending: plan, lastPlan, installed, proposal }, { json: options.json, text });
   if (plan !== null) warnOfMissing(plan);
   if (proposal !== undefined) warnOfMissing(proposal);
+  if (proposal?.trial?.type === "dropped") warn(printable(`the present state would drop the plan: ${proposal.trial.reason}`));
 }
 
 async function submit(files: readonly string[], options: SubmitOptions): Promise<number> {
@@ -161,6 +165,12 @@ async function submit(files: readonly string[], options: SubmitOptions): Promise
   const { signedWeight, neededWeight } = report.signatures;
   const count = report.result === "planQuorum" ? ` They have the weight ${signedWeight} of ${neededWeight} that is needed.` : "";
   if (report.result !== "ok") throw usageFailure(printable(`not submitted: ${report.result}: ${report.advice}${count}`));
+  const { trial } = report;
+  if (trial?.type === "dropped" && options.force !== true) {
+    const advice = "Correct the plan and sign again, or pass --force if the state will change before its height.";
+    throw usageFailure(printable(`not submitted: planWouldBeDropped: ${trial.reason}\n${advice}`));
+  }
+  if (trial?.type === "untried") warn(printable(`the node has not tried the plan's parameters: ${trial.reason}`));
   const client = clientOf({ node: options.node }, account);
   // The slots are one operation already, so nothing is to be linked.
   const { receipt, error } = await executed(client.send(planOperations(signed), { atomic: false, sealed: false, prove: false }));
@@ -250,10 +260,5 @@ function warnOfMissing({ height, modules }: NonNullable<ModulesResponse["plan"]>
 }
 
 async function plannableModules({ application }: PlanOptions): Promise<readonly PlannableModule[]> {
-  const entries = await withApplication(MODULES, application);
-  const withParameters = async (entry: (typeof entries)[number]): Promise<PlannableModule> => {
-    const loaded = "commands" in entry ? await entry.commands?.() : undefined;
-    return { api: entry.api, planParameters: loaded?.commands.planParameters, planDraft: loaded?.commands.planDraft };
-  };
-  return Promise.all(entries.map(withParameters));
+  return plannableOf(await withApplication(MODULES, application));
 }

@@ -1,13 +1,15 @@
 /** `sealstone upgrade plan`: drafts the plan that takes modules to their latest versions, from what a node says about its chain. */
 
-import type { NodeChoice } from "../../node/cli/node_option.ts";
+import type { PlanTerms } from "../../node/cli/commands.ts";
+import { answered, type NodeChoice, rpcOf } from "../../node/cli/node_option.ts";
 import { usageFailure } from "../../node/command/failure.ts";
+import type { PlannableModule } from "../../node/config/named_modules.ts";
+import { toHex } from "../../types/bytes.ts";
 import { declaredVersionsOf, type ModuleApi } from "../../types/modules/declaration.ts";
 import { REVISION_MODULES, revision } from "../../types/modules/revision.ts";
 import { PLAN_NAME_LENGTH_MAX } from "../../types/modules/upgrade_plan.ts";
 import { meantHint } from "../../types/near.ts";
 import type { ModulesResponse } from "../../types/rpc/module_routes.ts";
-import type { PlannableModule } from "./upgrade_files.ts";
 
 export interface DraftRequest {
   readonly names: readonly string[];
@@ -32,8 +34,9 @@ export async function draftPlan({ names, height, modules, list, choice }: DraftR
     chosen.set(name, module);
   }
   for (const name of names) choose(name);
+  let terms: PlanTerms | undefined;
   const entries = [];
-  for (const { api, planDraft } of chosen.values()) {
+  for (const { api, planDraft, planDefaults } of chosen.values()) {
     const [active, latest] = [versionOf(api.name), (declaredVersionsOf(api).at(-1) as ModuleApi).version];
     const isRevision = REVISION_MODULES.includes(api);
     if (isRevision && active === latest) throw usageFailure(`the chain has revision ${latest} already, the latest of this release`);
@@ -41,12 +44,28 @@ export async function draftPlan({ names, height, modules, list, choice }: DraftR
       throw usageFailure(`the chain runs version ${latest} of ${api.name} already`);
     const present = active === latest && api.legacy === undefined ? list.modules.find(({ name }) => name === api.name) : undefined;
     const empty = Object.fromEntries(Object.keys(api.parameters.fields).map((field) => [field, null]));
-    const parameters = (await planDraft?.(choice)) ?? present?.parameters ?? (isRevision ? revisionParametersOf(list) : empty);
+    const draft = (await planDraft?.(choice)) ?? present?.parameters ?? (isRevision ? revisionParametersOf(list) : empty);
+    if (planDefaults !== undefined) terms ??= await termsOf(choice);
+    const parameters = planDefaults === undefined || terms === undefined ? draft : withDefaults(draft as object, planDefaults(terms));
     // RV4: a revision goes up by one, from 0 too.
     entries.push({ name: api.name, version: active === 0 && !isRevision ? latest : Math.min(active + 1, latest), parameters });
   }
   const name = names.join(", ").slice(0, PLAN_NAME_LENGTH_MAX);
   return { chainId: list.chainId, name, sequence: list.nextSequence, height, modules: entries };
+}
+
+async function termsOf(choice: NodeChoice): Promise<PlanTerms> {
+  const { assets, parameters } = answered(await rpcOf(choice).genesis(), choice).genesis;
+  const decimals = assets.find(({ asset }) => asset === parameters.feeAsset)?.decimals;
+  const { feePerTransaction, feePerOperation } = parameters;
+  const amountOf = (exponent: number) => (decimals === undefined ? undefined : 10n ** BigInt(Math.max(0, decimals + exponent)));
+  return { feePerTransaction, feePerOperation, amountOf };
+}
+
+/** Replaces the nulls for which there is a default. */
+function withDefaults(draft: object, defaults: Readonly<Record<string, unknown>>): object {
+  const jsonOf = (value: unknown): unknown => (typeof value === "bigint" ? `${value}` : value instanceof Uint8Array ? toHex(value) : value);
+  return Object.fromEntries(Object.entries(draft).map(([field, value]) => [field, value ?? jsonOf(defaults[field]) ?? null]));
 }
 
 /** Those of the chain's revision, or else zeros, which stand for the defaults (RW3). */

@@ -8,10 +8,17 @@ import { PROJECT_ROOT } from "../../node/command/runtimes.ts";
  *  in `simulator/` and `testnet/` calls them. */
 const IMPORT = /(?:^import (?!type )[^;]*?from |^export [^;]*?from |(?<!\b(?:sim|testnet): \(\) => )import\()"(\.[^"]+)"/gm;
 
-export function loadedFrom(entry: string): ReadonlySet<string> {
-  const loaded = new Set([join(PROJECT_ROOT, entry)]);
+const STATIC_IMPORT = /(?:^import (?!type )[^;]*?from |^export (?!type )[^;]*?from )"(\.[^"]+)"/gm;
+
+export const loadedFrom = (entry: string): ReadonlySet<string> => follow([entry], IMPORT);
+
+/** What these files load before any of their functions is called. */
+export const alwaysLoadedFrom = (entries: readonly string[]): ReadonlySet<string> => follow(entries, STATIC_IMPORT);
+
+function follow(entries: readonly string[], imports: RegExp): ReadonlySet<string> {
+  const loaded = new Set(entries.map((entry) => join(PROJECT_ROOT, entry)));
   for (const file of loaded) {
-    for (const [, specifier = ""] of readFileSync(file, "utf8").matchAll(IMPORT)) loaded.add(join(dirname(file), specifier));
+    for (const [, specifier = ""] of readFileSync(file, "utf8").matchAll(imports)) loaded.add(join(dirname(file), specifier));
   }
   return new Set([...loaded].map((file) => relative(PROJECT_ROOT, file)));
 }

@@ -72,7 +72,16 @@ export const planCheckRoute = defineRoute({
   path: "/v1/upgrades/check",
   summary: "What the chain would answer to a signed upgrade plan in the next block. Nothing is submitted",
   body: { "application/octet-stream": { type: "string", format: "binary", description: "The SignedPlan encoding." } },
-  response: t.object({ result: t.string.describe('"ok", the name of the error, or "planWouldBeDropped".'), advice: t.optional(t.string) }),
+  response: t.object({
+    result: t.string.describe('"ok", the name of the error, or "planWouldBeDropped".'),
+    advice: t.optional(t.string),
+    trial: t.optional(
+      t.object({
+        type: t.literal("applied", "dropped", "untried").describe("What became of the plan on a copy of the present state."),
+        reason: t.optional(t.string),
+      }),
+    ),
+  }),
   errors: { tooLarge: "the body exceeds its limit", notFound: "the chain's application is no ledger" },
 });
 

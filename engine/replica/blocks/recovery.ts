@@ -103,6 +103,15 @@ export interface RecoveryOptions {
 
 /** Brings `application` (fresh, at genesis) to the final head and returns what `createReplica` starts from. */
 export function recoverReplica(options: RecoveryOptions): RecoveryResult {
+  const steps = recoverySteps(options);
+  for (;;) {
+    const step = steps.next();
+    if (step.done === true) return step.value;
+  }
+}
+
+/** The same, with a pause before each block, in which a node can load what the block needs. */
+export function* recoverySteps(options: RecoveryOptions): Generator<undefined, RecoveryResult, undefined> {
   const { source, application } = options;
   assert(application.height === 0, "recovery starts from an application at genesis");
   const roots: ExecutedHeight[] = [executedHeightOf(application)];
@@ -121,6 +130,7 @@ export function recoverReplica(options: RecoveryOptions): RecoveryResult {
     recentlyFinal: createRecentHashes(RECENTLY_FINAL_MAX),
   };
   while (application.height < finalHeight) {
+    yield;
     const failure = replayNext(options, replayed);
     if (failure !== undefined) return { ok: false, failure };
     roots.push(executedHeightOf(application));

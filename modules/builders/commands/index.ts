@@ -8,4 +8,7 @@ const run =
   async (args) =>
     (await import("./registration.ts")).runRegistration(name, args.slice(1));
 
-export const commands: ModuleCommands = { builder: { register: run("register"), unbond: run("unbond"), withdraw: run("withdraw") } };
+export const commands: ModuleCommands = {
+  planDefaults: ({ amountOf }) => ({ bondMin: amountOf(0) }),
+  builder: { register: run("register"), unbond: run("unbond"), withdraw: run("withdraw") },
+};

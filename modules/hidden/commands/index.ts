@@ -16,6 +16,7 @@ import { addSigned, explained, limitsOf, type Options, POOL, walletOf } from "./
 import { describeAccount, describeChange, describePool, describePools } from "./text.ts";
 
 export const commands: ModuleCommands = {
+  planDefaults: ({ amountOf }) => ({ accountFee: amountOf(0) }),
   add(program) {
     const parent = program.command("hidden").description("trade with hidden orders, balances and positions").helpGroup(HELP_GROUPS.trading);
     addOwnerCommands(parent);

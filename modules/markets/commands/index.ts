@@ -14,6 +14,7 @@ import { addTrading } from "./trading.ts";
 import { addVenue } from "./venue.ts";
 
 export const commands: ModuleCommands = {
+  planDefaults: ({ amountOf }) => ({ subaccountFee: amountOf(-2) }),
   add(program, ending) {
     addReading(program);
     addTrading(program, ending);

@@ -2,12 +2,17 @@
 
 import type { ModuleCommands, Subcommand } from "../../../node/cli/commands.ts";
 import { membersSchema } from "../../../node/config/genesis_file.ts";
+import { DEFAULT_MEMBERS_PARAMETERS } from "../../../types/members/members.ts";
 import { encodePlanned } from "../state/member_plan.ts";
 
 const NAMES = ["status", "register", "rotate", "leave", "approve", "address", "owner", "bond", "unbond"];
 const run: Subcommand = async (args) => (await import("./request.ts")).runMemberCommand(args);
 
-export const commands: ModuleCommands = { validator: Object.fromEntries(NAMES.map((name) => [name, run])), planParameters };
+export const commands: ModuleCommands = {
+  planDraft: async () => ({ ...DEFAULT_MEMBERS_PARAMETERS, epochRules2FromHeight: undefined }),
+  validator: Object.fromEntries(NAMES.map((name) => [name, run])),
+  planParameters,
+};
 
 /** UP10: a plan gives the parameters as a genesis does. */
 function planParameters(json: unknown): ReturnType<NonNullable<ModuleCommands["planParameters"]>> {

@@ -6,6 +6,7 @@ import { addFeeds } from "./feeds.ts";
 import { addReporter } from "./reporter.ts";
 
 export const commands: ModuleCommands = {
+  planDefaults: () => ({ reporters: "", feeds: "" }),
   add(program, ending) {
     addFeeds(program);
     addFeedSet(program);

@@ -13,6 +13,7 @@ const ARGUMENTS = "NAME=VALUE for each argument that the program describes";
 const CODE = "a .wasm file, or a directory with a program.wasm";
 
 export const commands: ModuleCommands = {
+  planDefaults: ({ amountOf }) => ({ deposit: amountOf(0), byteDeposit: amountOf(-4), cellDeposit: amountOf(-2), isOpen: false }),
   add(program) {
     const parent = program.command("program").description("write, deploy and call WebAssembly programs").helpGroup(HELP_GROUPS.accounts);
     addAuthorCommands(parent);

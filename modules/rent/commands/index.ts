@@ -6,6 +6,7 @@ import { addKeep } from "./keep.ts";
 import { addExport, addRenew, addRevive, addShow } from "./owner.ts";
 
 export const commands: ModuleCommands = {
+  planDefaults: ({ feePerOperation }) => ({ rentPerDay: Math.max(1, feePerOperation), dayMs: 86_400_000 }),
   add(program) {
     addRenew(program);
     addRevive(program);

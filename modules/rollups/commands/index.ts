@@ -6,6 +6,12 @@ import { addOperatorCommands } from "./operators.ts";
 import { addUserCommands } from "./users.ts";
 
 export const commands: ModuleCommands = {
+  planDefaults: ({ amountOf, feePerOperation }) => ({
+    bondMin: amountOf(3),
+    periodMsMin: 3_600_000,
+    recordFee: amountOf(-3),
+    gasFee: BigInt(feePerOperation),
+  }),
   add(program) {
     const group = program
       .command("rollup")

@@ -5,6 +5,7 @@ import { addDividends } from "./dividends.ts";
 import { addOffers } from "./offers.ts";
 
 export const commands: ModuleCommands = {
+  planDefaults: ({ amountOf }) => ({ offerDeposit: amountOf(0), noticeSeconds: 86_400, allowsShortNotice: false }),
   add(program) {
     addOffers(program);
     addDividends(program);

@@ -7,6 +7,7 @@ import { addPlan } from "./plan.ts";
 import { addShow } from "./show.ts";
 
 export const commands: ModuleCommands = {
+  planDefaults: () => ({ count: 2, noticeMs: 10_000, gapMs: 60_000 }),
   add(program) {
     const shards = program
       .command("shards")

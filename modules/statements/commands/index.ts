@@ -5,6 +5,7 @@ import { addReconcile } from "./reconcile.ts";
 import { addStatement } from "./statement.ts";
 
 export const commands: ModuleCommands = {
+  planDefaults: ({ amountOf }) => ({ watchDeposit: amountOf(0) }),
   add(program, ending) {
     addStatement(program);
     addReconcile(program, ending);

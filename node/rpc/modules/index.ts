@@ -21,7 +21,7 @@ export const kernelNode: NodeModule<ModulesCore> = {
   routes: ({ service }) => (service === undefined ? ROUTES_WITHOUT_LEDGER : moduleRoutes(service)),
 };
 
-function start({ chainId, ledger, certified, dataDirectory, keepsHistory, store, log }: ServiceContext): ModulesCore {
+function start({ chainId, ledger, certified, loadModules, dataDirectory, keepsHistory, store, log }: ServiceContext): ModulesCore {
   const open = (): ModuleEvents => ModuleEvents.open({ file: join(dataDirectory, MODULE_EVENTS_FILE), chainId });
   const { known } = ledger.modules;
   const events = keepsHistory ? createModuleEventRecorder({ open, known, oldestHeight: () => store.oldestHeight, log }) : undefined;
@@ -30,6 +30,7 @@ function start({ chainId, ledger, certified, dataDirectory, keepsHistory, store,
     chainId,
     ledger,
     certified,
+    loadModules,
     events,
     queryTime: createBudget({ ...QUERY_TIME, nowMs: performance.now() }),
     onQueryFailure(failure) {

@@ -1,6 +1,8 @@
 /** `GET /v1/modules` and `POST /v1/upgrades/check`: which modules run, and which are about to. */
 
+import { setTimeout as wait } from "node:timers/promises";
 import { declarationHashOf } from "../../../crypto/table_proof.ts";
+import type { PlanTrial } from "../../../ledger/upgrades/plan_trial.ts";
 import { toHex } from "../../../types/bytes.ts";
 import { gasRoute } from "../../../types/fees/routes.ts";
 import { Height } from "../../../types/ids.ts";
@@ -8,7 +10,7 @@ import type { ModuleApi } from "../../../types/modules/declaration.ts";
 import { declarationToJson } from "../../../types/modules/declaration_json.ts";
 import { PLAN_ADVICE } from "../../../types/modules/result_codes.ts";
 import { revision } from "../../../types/modules/revision.ts";
-import { type PlannedModule, signedPlanCodec, type UpgradePlan } from "../../../types/modules/upgrade_plan.ts";
+import { type PlannedModule, signedPlanCodec, type UpgradePlan, upgradePlanCodec } from "../../../types/modules/upgrade_plan.ts";
 import { depositsRoute } from "../../../types/rpc/deposits.ts";
 import { modulesRoute, planCheckRoute } from "../../../types/rpc/module_routes.ts";
 import { bodyOf } from "../http/body.ts";
@@ -20,7 +22,11 @@ export const ROUTES_WITHOUT_LEDGER: readonly ServedRoute[] = [modulesRoute, plan
   serve(route, () => failureResponse(notFound("this chain has no modules", 'only the application "ledger" runs them'))),
 );
 
-export function upgradeRoutes({ chainId, ledger }: ModulesCore): ServedRoute[] {
+/** UP12: whoever has seen a signed plan can ask for its trial again and again. */
+const TRIAL_PAUSE_MS = 2_000;
+
+export function upgradeRoutes({ chainId, ledger, loadModules }: ModulesCore): ServedRoute[] {
+  const trialOf = createTrials({ ledger, loadModules });
   const list = serve(modulesRoute, () => {
     const { modules: reader, height } = ledger;
     const { pending, last, nextSequence, signers } = reader.upgrades;
@@ -43,11 +49,30 @@ export function upgradeRoutes({ chainId, ledger }: ModulesCore): ServedRoute[] {
     if (!signed.ok) return failureResponse(badRequest(`the body is no signed plan (${signed.reason})`, "send the SignedPlan encoding"));
     const result = ledger.modules.checkPlan(signed.value);
     const reason = findDropReason(signed.value.plan, ledger);
-    if (result === "ok") return reason === undefined ? { result } : { result: "planWouldBeDropped", advice: reason };
+    if (result === "ok")
+      return reason === undefined ? { result, trial: await trialOf(signed.value.plan) } : { result: "planWouldBeDropped", advice: reason };
     // The general advice on versions is wrong for a legacy module that an earlier plan activated.
     return { result, advice: (result === "planVersion" ? reason : undefined) ?? PLAN_ADVICE[result] };
   });
   return [list, check];
+}
+
+/** A request waits for its turn, and those that wait meanwhile for the same plan share one trial. */
+function createTrials({ ledger, loadModules }: Pick<ModulesCore, "ledger" | "loadModules">): (plan: UpgradePlan) => Promise<PlanTrial> {
+  const waiting = new Map<string, Promise<PlanTrial>>();
+  let turn: Promise<unknown> = Promise.resolve();
+  return (plan) => {
+    const key = toHex(upgradePlanCodec.encode(plan));
+    const shared = waiting.get(key);
+    if (shared !== undefined) return shared;
+    const trial = turn
+      .then(() => loadModules?.(plan.modules))
+      .then(() => ledger.tryPlan(plan))
+      .finally(() => waiting.delete(key));
+    waiting.set(key, trial);
+    turn = Promise.allSettled([trial]).then(() => wait(TRIAL_PAUSE_MS, undefined, { ref: false }));
+    return trial;
+  };
 }
 
 /** UP6: acceptance cannot depend on a node's declarations, so the chain accepts a plan that it must drop at its height. This finds the reasons that

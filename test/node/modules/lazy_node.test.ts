@@ -1,0 +1,151 @@
+/** A validator without modules takes them by plans. Its imports are counted, held back, or made to fail. */
+
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import t, { type Test } from "tap";
+import { signOpen } from "../../../client/open.ts";
+import { createRpc } from "../../../client/rpc.ts";
+import { createEd25519Signer, ed25519PublicKeyOf, signEd25519 } from "../../../crypto/ed25519_sodium.ts";
+import { readTemplate } from "../../../node/config/genesis_template.ts";
+import { readKeyFile } from "../../../node/config/key_store.ts";
+import { plannableOf } from "../../../node/config/named_modules.ts";
+import { HEIGHT_DISTANCES } from "../../../node/limits.ts";
+import { loadBlsSuite } from "../../../node/machine/bls_suite.ts";
+import { loadSealingSuite } from "../../../node/machine/sealing_suite.ts";
+import { readPlanFile } from "../../../scripts/sealstone/upgrade_files.ts";
+import { writeNetworkFiles } from "../../../testnet/network_files.ts";
+import { parametersFor, TESTNET_PASSPHRASE } from "../../../testnet/parameters.ts";
+import { toHex } from "../../../types/bytes.ts";
+import { planOperations, planSigningBytes } from "../../../types/modules/upgrade_plan.ts";
+import { createFolder } from "../../applications/folder.ts";
+import { jsonOf, startLocal, until } from "../../released/local_nodes.ts";
+import { MODULES } from "../../support/modules.ts";
+import { runSealstone } from "../../support/run_sealstone.ts";
+
+t.setTimeout(240_000);
+
+/** A plan must be executed below its height. A block takes at least 50 ms. */
+const LEAD_HEIGHTS = 100;
+
+async function openChain(t: Test) {
+  const directory = join(createFolder(t).write("passphrase", TESTNET_PASSPHRASE), "..");
+  const file = (name: string): string => join(directory, name);
+  const [{ suite: bls }, sealing] = await Promise.all([loadBlsSuite(), loadSealingSuite()]);
+  const parameters = { ...parametersFor("ledger", 0), heartbeatMs: 50 };
+  const network = { validators: 1, builders: 0, accounts: 1, takesBids: false, application: "ledger", revision: 0 } as const;
+  const { validators, accounts } = await writeNetworkFiles({ directory, ...network, parameters, bls, sealing });
+  const [configPath, payer] = [validators[0].configPath, accounts[0]];
+  writeFileSync(file("payer.seed"), toHex(payer.seed));
+  let signatures = 0;
+  /** `before` runs before each import of a declared module. */
+  async function start(before: (name: string) => unknown, snapshotBlocks = 1_000_000) {
+    const modules = MODULES.map((entry) => ({
+      ...entry,
+      state: async () => {
+        if (entry.api.legacy === undefined) await before(entry.api.name);
+        return entry.state();
+      },
+    }));
+    const node = await startLocal(t, configPath, { modules, distances: { ...HEIGHT_DISTANCES, snapshotBlocks } });
+    const upgrade = (...words: string[]) => runSealstone("upgrade", ...words, "--node", node.rpcUrl);
+    const heightOf = async (): Promise<number> => (await jsonOf(node, "status")).executedHeight;
+    async function submit(plan: object, ...flags: string[]) {
+      const signature = file(`${++signatures}.sig.json`);
+      writeFileSync(file("plan.json"), JSON.stringify({ ...plan, height: (await heightOf()) + LEAD_HEIGHTS }));
+      const key = ["--config", configPath, "--passphrase-file", file("passphrase")];
+      const signed = await runSealstone("upgrade", "sign", file("plan.json"), ...key, "--out", signature);
+      t.match(signed, { code: 0, stderr: /^$/ });
+      return upgrade("submit", signature, "--seed-file", file("payer.seed"), ...flags);
+    }
+    async function draft(...names: string[]) {
+      const out = file(`draft-${signatures}.json`);
+      const { json } = await upgrade("plan", ...names, "--height", "+1", "--out", out);
+      return { toFillIn: json.toFillIn, plan: JSON.parse(readFileSync(out, "utf8")) };
+    }
+    return { ...node, heightOf, submit, draft, modules: () => jsonOf(node, "modules") };
+  }
+  /** As through another node: this one has not tried the plan, and so has not loaded its modules. */
+  async function send({ rpcUrl: url }: { readonly rpcUrl: string }, json: object): Promise<void> {
+    writeFileSync(file("plan.json"), JSON.stringify(json));
+    const { chainId, plan } = await readPlanFile(file("plan.json"), MODULES);
+    const { ed25519Seed: seed } = await readKeyFile(file("v0/keys.json"), TESTNET_PASSPHRASE);
+    const signature = { publicKey: toHex(ed25519PublicKeyOf(seed)), signature: signEd25519(seed, planSigningBytes(chainId, plan)) };
+    const operations = planOperations({ plan, signatures: [signature] });
+    const account = { id: payer.account, sign: createEd25519Signer(payer.seed) };
+    const terms = { nonce: payer.firstNonce + plan.sequence - 1, expiryHeight: 1_000_000, feeMax: 1_000_000n };
+    const { transaction } = signOpen({ account, chainId, operations, ...terms });
+    t.match(await createRpc({ baseUrl: url, deadlineMs: 60_000 }).submit(transaction.bytes), { ok: true });
+  }
+  return { start, send, file, account: payer.account };
+}
+
+t.test("UP12, NM10: the draft for all modules needs only accounts and targets; a plan, a replay and a snapshot load them", async (t) => {
+  const { start, file, account } = await openChain(t);
+  const imported: string[] = [];
+  const note = (name: string): number => imported.push(name);
+  let node = await start(note);
+  const names = MODULES.map(({ api }) => api.name).filter((name) => name !== "validity");
+  const { toFillIn, plan } = await node.draft(...names);
+  t.strictSame(imported, [], "a chain without modules imports none");
+  const given = {
+    markets: { venue: account },
+    symbols: { registrar: account },
+    venue: { keys: [account], threshold: 1, guardian: account },
+    fees: { transactionTarget: 1_000, gasTarget: 10_000 },
+    shards: { planner: account },
+    programs: { deployers: account },
+  };
+  t.strictSame(
+    toFillIn,
+    Object.entries(given).flatMap(([name, fields]) => Object.keys(fields).map((field) => `${name}.${field}`)),
+  );
+  const planWith = (more: object) => ({
+    ...plan,
+    modules: plan.modules.map((each) => ({ ...each, parameters: { ...each.parameters, ...given[each.name], ...more[each.name] } })),
+  });
+  t.match(await node.submit(planWith({ rent: { dayMs: 1 } })), { code: 1, stderr: /not submitted: planWouldBeDropped: rent: .*dayMs/ });
+  t.equal((await node.modules()).nextSequence, 1);
+  t.match(await node.submit(planWith({ rent: { dayMs: 1 } }), "--force"), { code: 0, json: { trial: { type: "dropped" } } });
+  t.match(await node.submit({ ...planWith({}), sequence: 2 }), { code: 0, json: { trial: { type: "applied" } } });
+  await until("the plan is applied", async () => (await node.modules()).lastPlan?.sequence === 2);
+  t.match((await node.modules()).lastPlan, { isApplied: true });
+
+  const declared = MODULES.flatMap(({ api }) => (api.legacy === undefined && names.includes(api.name) ? [api.name] : []));
+  // The first start replays the plan and then writes snapshots, from one of which the second begins.
+  for (const source of ["replay", "snapshot"]) {
+    await node.stop();
+    imported.length = 0;
+    node = await start(note, 8);
+    t.strictSame(imported, declared, source);
+    const height = await node.heightOf();
+    await until("blocks follow", async () => (await node.heightOf()) > height + 30);
+  }
+
+  const { modules } = JSON.parse(readFileSync(file("plan.json"), "utf8"));
+  const own = modules.filter(({ name }) => declared.includes(name));
+  writeFileSync(file("template.json"), JSON.stringify({ plan: { ...plan, modules: own } }));
+  const template = await readTemplate(file("template.json"), t.fail, { modules: MODULES });
+  const signed = await readPlanFile(file("plan.json"), await plannableOf(MODULES));
+  t.strictSame(template.plan, { ...signed.plan, sequence: 0, height: 0, modules: signed.plan.modules.filter(({ id }) => id > 3) });
+  writeFileSync(file("template.json"), JSON.stringify({ plan: { modules: [{ name: "rent", version: 1, parameters: { dayMs: 10 } }] } }));
+  await t.rejects(readTemplate(file("template.json"), t.fail, { modules: MODULES }), /plan\.modules\[0\]\.parameters\.rentPerDay: must be/);
+});
+
+t.test("NM10: execution waits for an import that a block has begun, and one that fails stops the node", async (t) => {
+  const { start, send } = await openChain(t);
+  const { promise: imported, resolve: finishImport } = Promise.withResolvers<void>();
+  const node = await start((name) => (name === "namespaces" ? imported : Promise.reject(new Error("no such file"))));
+  const { plan } = await node.draft("namespaces");
+  await send(node, { ...plan, height: (await node.heightOf()) + LEAD_HEIGHTS });
+  await until("the plan is accepted", async () => (await node.modules()).plan !== null);
+  const held = await node.heightOf();
+  const { view } = await jsonOf(node, "status");
+  await until("consensus goes on", async () => (await jsonOf(node, "status")).view > view + 1);
+  t.equal(await node.heightOf(), held);
+  finishImport();
+  await until("the plan is applied", async () => (await node.modules()).lastPlan?.isApplied === true);
+
+  const rent = [{ name: "rent", version: 1, parameters: { rentPerDay: 1, dayMs: 10 } }];
+  await send(node, { ...plan, sequence: 2, height: 1_000_000, modules: rent });
+  t.match(await node.ended, { exitCode: 2, reason: /the module rent cannot be loaded: no such file/ });
+});
