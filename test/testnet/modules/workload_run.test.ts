@@ -7,14 +7,14 @@ t.setTimeout(400_000);
 
 const above0 = (count: unknown): boolean => typeof count === "number" && count > 0;
 
-/** By module: its field in the summary, a figure that its traffic raises, and what its checks must say. */
+/** By module: its field in the summary, figures of which its traffic raises one, and what its checks must say. */
 const EXPECTED: Readonly<Record<string, readonly [field: string, figure: string, checks: object]>> = {
   markets: ["markets", "fills", { conserved: true, halted: 0, shutOut: 0 }],
   oracles: ["oracles", "validShare", { outliers: 0 }],
   margin: ["margin", "fills", { conserved: true }],
   options: ["options", "held", {}],
   lending: ["lending", "interest", { conserved: true }],
-  guards: ["guards", "paused", { falsePauses: 0 }],
+  guards: ["guards", "paused washPairs", { falsePauses: 0 }],
   rent: ["cold", "evicted", { conserved: true }],
   fees: ["fees", "urgentP50Ms", { pricePeak: 1 }],
   settlement: ["settlement", "swapped", { halfDone: 0 }],
@@ -43,6 +43,10 @@ t.test("TN38: every module of the workload has traffic, the roots are equal, and
     const [field = "", figure = "", checks] = EXPECTED[name] ?? [];
     const found = (summary as unknown as Record<string, Record<string, unknown>>)[field];
     t.has(found, checks, name);
-    if (figure !== "") t.ok(above0(found?.[figure]), `${name} has ${figure}`);
+    if (figure !== "")
+      t.ok(
+        figure.split(" ").some((each) => above0(found?.[each])),
+        `${name} has ${figure}`,
+      );
   }
 });

@@ -36,6 +36,6 @@ export const testnet: ModuleTestnet<RollupSettings> = {
     };
   },
   workload: () => ({ options: { rollup: "1" } }),
-  isIndependent: true,
+  // Not independent: its upload and that of the programs together would empty the bucket of fuel.
   start: async (settings, context) => (await import("./run.ts")).startRollup(settings, context),
 };
