@@ -52,19 +52,22 @@ function* listAndSettle(context: ScriptContext): Script {
   yield* asVenue(context, announcementOf(margin, "openContract", { ...listing, ...terms }));
   const market = yield* waitFor((ledger) => contractOf(ledger, feed));
   yield* asVenue(context, announcementOf(margin, "setTerms", { market, ...terms, initialPpm: 200_000 }));
-  yield* buyFromFund(context, market);
+  yield* takeLosers(context, market);
   yield send(guardianOf(context), slotsOf(margin, "lowerCap", { market, capUnits: 1_000 }), slotsOf(venue, "halt", { market }));
   yield* asVenue(context, announcementOf(margin, "settleContract", { market }));
 }
 
-/** X45: the price jumps below what a long position can bear, and the fund finds no bid for it. */
-function* buyFromFund(context: ScriptContext, market: number): Script {
+/** The price halves, and nobody bids. One long position passes to the fund (X45). The other is left with a fraction of its maintenance
+ *  margin (X44). Both are too large for the backstops. */
+function* takeLosers(context: ScriptContext, market: number): Script {
   const [long, short] = context.actors;
-  const order = { type: "place", subaccount: 3, market, price: FIRST_MARK, size: 40, tillMs: 0, id: 1 } as const;
-  yield send(short, opening(3, 100_000), slotsOf(margin, "giveToFund", { market, grains: 100_000 * UNIT }));
-  yield send(long, opening(3, 1_000));
-  yield send(short, encodeMarketOperation({ ...order, side: "sell", mode: "limit" }));
-  yield send(long, encodeMarketOperation({ ...order, side: "buy", mode: "limit" }));
+  const orderOf = (side: "buy" | "sell", { subaccount, size }: Readonly<Record<"subaccount" | "size", number>>) =>
+    encodeMarketOperation({ type: "place", subaccount, market, side, mode: "limit", price: FIRST_MARK, size, tillMs: 0, id: 1 });
+  yield send(short, opening(3, 200_000), slotsOf(margin, "giveToFund", { market, grains: 400_000 * UNIT }));
+  yield send(long, opening(3, 30_000), opening(4, 51_800));
+  yield send(short, orderOf("sell", { subaccount: 3, size: 2_000 }));
+  yield send(long, orderOf("buy", { subaccount: 3, size: 1_000 }), orderOf("buy", { subaccount: 4, size: 1_000 }));
+  yield send(short, slotsOf(margin, "takeOver", { subaccount: 3, owner: long.account, target: 4, sharePpm: 1_000_000 }));
   yield send(short, slotsOf(margin, "takeFromFund", { subaccount: 3, market, size: 40 }));
 }
 
