@@ -27,7 +27,7 @@ export interface ModelHooks extends DeclaredHooks {
   /** DM8: called in place of the two above, if the scenario uses the module. */
   createFollower?(context: FollowerContext): Follower | undefined;
   /** DM8: replaces the module in each ledger that runs a model. It may read the auditor's ledger, which executes each block first. */
-  besideModel?(ledger: Ledger): ModuleState;
+  besideModel?(own: ModuleState, ledger: Ledger): ModuleState;
   /** Decodes a transaction in an encoding of the module's own. Returns undefined for all other bytes. */
   readTransaction?(bytes: Uint8Array, scenario: Scenario): ModuleTransaction | undefined;
 }

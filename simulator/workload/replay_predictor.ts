@@ -53,7 +53,10 @@ export class ReplayPredictor implements Predictor {
     };
     const used = modules.filter(({ state }) => state === undefined || states.includes(state));
     const openLedger = (...models: readonly ModuleState[]): Ledger => {
-      const replacements = models.length === 0 ? [] : [...models, ...used.flatMap((each) => each.besideModel?.(this.#ledger) ?? [])];
+      const replacements =
+        models.length === 0
+          ? []
+          : [...models, ...used.flatMap((each) => (each.state && each.besideModel?.(each.state, this.#ledger)) ?? [])];
       return createLedger({ ...options, modules: states.map((state) => replacements.find(({ api }) => api === state.api) ?? state) });
     };
     this.#modules = modules;

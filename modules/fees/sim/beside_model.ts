@@ -4,9 +4,8 @@
 import { PRICING_CALLBACKS, type PricingCallbacks } from "../../../ledger/fees/tariff.ts";
 import type { Ledger } from "../../../ledger/ledger.ts";
 import type { Handlers, ModuleState } from "../../../ledger/modules/interface.ts";
-import { state } from "../state/index.ts";
 
-export const besideModel = (ledger: Ledger): ModuleState => ({
+export const besideModel = (state: ModuleState, ledger: Ledger): ModuleState => ({
   ...state,
   create(context) {
     const handlers = state.create?.(context) as Handlers;
