@@ -42,6 +42,18 @@ export const CHANGES = {
     revision: 1,
     without: "A program's money can stay on another shard for ever, and a program cannot collect a dividend that it is owed.",
   },
+  boundedTrading: {
+    revision: 1,
+    without: "One block may end a million orders or close a million positions, which takes many seconds.",
+  },
+  evictsAcrossMarkets: {
+    revision: 1,
+    without: "Orders that are spread over many options can keep the order table full, so that nobody else can place one.",
+  },
+  holdingFees: {
+    revision: 1,
+    without: "On a chain with many assets or markets, about a hundred dollars fill the table of holdings, which stops new orders.",
+  },
 } as const satisfies Readonly<Record<string, Change>>;
 
 export type ChangeName = keyof typeof CHANGES;

@@ -19,4 +19,6 @@ export interface LegacyWork extends Pick<Work, "canStep"> {
   /** Counts the work, for the running transaction or else for the module's hooks. Returns false once the transaction has exceeded its
    *  allowance: an operation that has changed nothing yet then returns `workExceeded`. */
   charge(work: number): boolean;
+  /** Like `charge`, but counts nothing if the allowance does not cover the work. For work that is then left undone. */
+  take(work: number): boolean;
 }

@@ -47,6 +47,7 @@ export function legacyWorkOf(api: ModuleApi, { work: meter }: Frame): LegacyWork
       meter.owner = owner;
       return !meter.isExceeded;
     },
+    take: (work) => !meter.isOn || meter.take(wholeOf(work)),
   };
 }
 

@@ -28,6 +28,10 @@ export const LENDING_LIMITS: LendingLimits = {
   writeOffSeconds: 86_400,
 };
 
+/** GW4: the work of charging one account its interest, of selling its collateral, and of paying one redemption. */
+export const INTEREST_WORK = 4;
+export const SALE_WORK = 32;
+export const REDEMPTION_WORK = 64;
 export const SHARES_MAX = 2n ** 127n;
 /** X110: 1 % a minute. */
 export const RISE_PPM_PER_SECOND = 167;

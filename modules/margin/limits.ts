@@ -21,6 +21,9 @@ export interface MarginLimits {
   readonly forcedMax: number;
   readonly callsMax: number;
   readonly settledMax: number;
+  /** X131: in one block, the accounts that are topped up before the marks move, and the positions of those that pass to the funds. */
+  readonly topUpsMax: number;
+  readonly bankruptMax: number;
   /** X44: the offers of one asset that a block uses. */
   readonly backstopsMax: number;
   /** X46: rounds in one block. */
@@ -46,6 +49,8 @@ export const MARGIN_LIMITS: MarginLimits = {
   forcedMax: 1_024,
   callsMax: 1_024,
   settledMax: 8_192,
+  topUpsMax: 1_024,
+  bankruptMax: 4_096,
   backstopsMax: 16,
   roundsMax: 8,
   impactLevelsMax: 64,
@@ -82,6 +87,11 @@ export const GAP_MS = 30_000;
 export const GRACE_MS = 60_000;
 export const BREAKER_BATCH_MS = 5_000;
 export const ALLOWANCE_REFILL_MS = 8 * 3_600_000;
+/** GW4: with events and the state root, the work of closing a position outside the book, of a top-up, a forced order and a call. */
+export const POSITION_WORK = 24;
+export const TOP_UP_WORK = 16;
+export const FORCED_WORK = 32;
+export const CALL_WORK = 8;
 
 const { tables } = margin;
 assert(MARGIN_LIMITS.accountsMax + FUNDS_MAX < 2 ** tables.accounts.depth, "accounts and funds fit their table");

@@ -39,6 +39,12 @@ export interface MarketLimits {
   readonly forcedTradesMax: number;
   /** X80: the levels of each side that the middle looks at. */
   readonly middleLevelsMax: number;
+  /** X132: the orders that end in a block for each of four causes. */
+  readonly endsMax: number;
+  /** X132: the work of a block for which clearings charge their orders nothing. */
+  readonly freeOrderWorkMax: number;
+  /** X134: from this number of holdings on, a new one costs a fee. */
+  readonly freeHoldingsMax: number;
 }
 
 export const MARKET_LIMITS: MarketLimits = {
@@ -62,6 +68,9 @@ export const MARKET_LIMITS: MarketLimits = {
   auctionTradesMax: 16_384,
   forcedTradesMax: 8_192,
   middleLevelsMax: 64,
+  endsMax: 8_192,
+  freeOrderWorkMax: 2 ** 18,
+  freeHoldingsMax: 2 ** 20,
 };
 
 /** SH1: the limits of a shard beside the hub. It has a quarter of the hub's orders, so that the events of a block fit their list even if
@@ -80,6 +89,8 @@ export const MARKET_DEPTHS = { assets, markets, subaccounts, holdings, orders, a
 export const GRAINS_MAX = 2 ** 52;
 /** X2: prices are below this number of ticks. */
 export const PRICE_MAX = 2 ** 30;
+/** GW4: the work of ending an old order, with its event and its part of the state root. */
+export const ORDER_END_WORK = 8;
 
 assert(MARKET_LIMITS.assetsMax < 2 ** MARKET_DEPTHS.assets, "admitted assets fit their tree");
 assert(MARKET_LIMITS.marketsMax < 2 ** MARKET_DEPTHS.markets, "markets fit their tree");

@@ -130,6 +130,12 @@ export class KernelModel {
     return this.#calls.allowance < 0 && !runsWithoutWork(slot) ? MODULE_CODES.workExceeded : undefined;
   }
 
+  /** GW4: for a module with a legacy placement. Returns false, and stops the transaction, unless its allowance covers the work. */
+  takeWork(work: number): boolean {
+    this.#calls.allowance -= work;
+    return this.#calls.allowance >= 0;
+  }
+
   actingCountOf(slots: readonly Operation[]): number {
     return this.#pricedFromHeight === undefined ? slots.length : actingCountOf(slots);
   }
@@ -263,7 +269,7 @@ export class KernelModel {
       this.#active = before;
       assert(this.#startAll(before), "the modules that ran before a dropped plan are built again");
     }
-    if (this.#changes().pricedWork) this.#pricedFromHeight ??= plan.height;
+    if (this.changes().pricedWork) this.#pricedFromHeight ??= plan.height;
     this.#upgrades = { sequence: plan.sequence, pending: undefined, last: plan, isApplied };
     // SC11: most runs have this genesis, and nothing to report of modules.
     if (plan.height === 0 && plan.modules.every((planned) => revisionOfEntry(planned) > 0)) return;
@@ -301,7 +307,7 @@ export class KernelModel {
 
   /** Builds the handlers of all active modules, and activates those that are not among `before`. */
   #startAll(before: readonly ModelModule[]): boolean {
-    const changes = this.#changes();
+    const changes = this.changes();
     return this.#active.every((module, position) => {
       const earlier = this.#active.slice(0, position);
       const needed = module.api.needs
@@ -318,7 +324,7 @@ export class KernelModel {
     });
   }
 
-  #changes(): Changes {
+  changes(): Changes {
     return changesOf(Math.max(0, ...this.#active.map(({ planned }) => revisionOfEntry(planned))));
   }
 

@@ -123,7 +123,7 @@ export class LedgerModel {
       deposits,
       onUndo,
     });
-    const ledger = { genesis, limits, run, storage: this.#storage, move, onUndo, deposits, attempt };
+    const ledger = { genesis, limits, run, storage: this.#storage, move, onUndo, deposits, attempt, kernel: () => this.kernel };
     this.modules = modules.flatMap((each) => each.createModel?.(ledger) ?? []);
     const validators = () => firstDefined(this.modules, (each) => each.validators?.()) ?? genesis.validators;
     const upgrade = (planned: PlannedModule, block: ModelBlock): boolean => this.modules.some((each) => each.upgrade?.(planned, block));

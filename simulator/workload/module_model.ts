@@ -9,6 +9,7 @@ import type { BlockHeader } from "../../types/blocks/block.ts";
 import type { BuiltBlock } from "../../types/blocks/builder.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import type { PlannedModule } from "../../types/modules/upgrade_plan.ts";
+import type { Changes } from "../../types/revisions.ts";
 import type { Operation, TransactionPayload } from "../../types/transactions/transaction.ts";
 import type { Validator } from "../../types/votes/validator_set.ts";
 import type { CheckedCluster } from "../checks/checker.ts";
@@ -87,6 +88,8 @@ export interface ModelContext {
   move(parties: Parties, amount: bigint): void;
   /** RW4. Call it during a block only. */
   deposits(): ModelDeposits;
+  /** RV2, GW4. Call it during a block only. */
+  kernel(): { changes(): Changes; takeWork(work: number): boolean };
   /** Runs `act`, and undoes what it did unless it returns true. */
   attempt(act: () => boolean): void;
   /** Registers what to do if the current linked chain or group is rolled back. */

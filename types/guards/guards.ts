@@ -38,6 +38,8 @@ export const guards = defineModule({
   id: 11,
   name: "guards",
   version: 1,
+  hookWork: 16_384,
+  gas: { setLimits: 32, pause: 32, resume: 128, protect: 48, strikeChange: 16, lift: 32, rescue: 64 },
   needs: [markets, margin],
   /** `washUnits` 0 and `sealedSeconds` 0 turn their measures off. */
   parameters: { pauseSeconds: t.u32, lossUnitsMin: t.u32, changeSeconds: t.u32, washUnits: t.u32, sealedSeconds: t.u32 },
@@ -84,8 +86,9 @@ export const guards = defineModule({
     counters: { key: {}, value: totals, depth: 4 },
   },
   rows: {
-    tallies: { follows: "markets.subaccounts", max: 2 ** 25 },
-    trips: { follows: "tallies", max: 2 ** 25 },
+    // A row takes one side of a fill, and so half of the fees of the least order.
+    tallies: { stake: 0.002, max: 2 ** 25 },
+    trips: { stake: 0.002, max: 2 ** 25 },
     limits: { deposit: true, max: 2 ** 22 },
     monitors: { follows: "limits" },
     pauses: { follows: "markets.subaccounts" },

@@ -27,6 +27,8 @@ export const lending = defineModule({
   id: 9,
   name: "lending",
   version: 1,
+  hookWork: 16_384,
+  gas: { post: 128, release: 128, supply: 48, redeem: 48, setCollateral: 256, lowerCap: 1_024 },
   needs: [markets, venue, oracles, margin],
   /** The collateral that the plan itself lists (`formatCollateralList`), and the time between charges of interest. */
   parameters: { collateral: t.text(COLLATERAL_LIST_BYTES_MAX), periodSeconds: t.u32 },
@@ -72,7 +74,7 @@ export const lending = defineModule({
   rows: {
     listings: "operator",
     holdings: { follows: "holders" },
-    holders: { stake: 1_000 },
+    holders: { stake: 500 },
     reserves: "operator",
     shares: { stake: 10 },
     redemptions: { stake: 10 },

@@ -32,6 +32,7 @@ export const oracles = defineModule({
   id: 6,
   name: "oracles",
   version: 1,
+  gas: { report: 32, setFeed: 256 },
   needs: [venue],
   /** The feeds that the plan itself sets, as in "BTC/USD:2,ETH/USD:2:10%", and the reporters of all of them. */
   parameters: { reporters, feeds: t.text(feeds.FEED_LIST_BYTES_MAX) },

@@ -30,6 +30,8 @@ export const settlement = defineModule({
   id: 10,
   name: "settlement",
   version: 1,
+  hookWork: 16_384,
+  gas: { offer: 48, accept: 64, decline: 48, collect: 32, dividend: 128 },
   needs: [markets],
   /** What an open offer locks in the fee asset, and how far ahead a record time must be. Less than a day is for test chains. */
   parameters,

@@ -26,6 +26,7 @@ const market = t.indexed(t.u32);
 export const shards = defineModule({
   id: 18,
   name: "shards",
+  gas: { transfer: 16, move: 32 },
   version: 1,
   needs: [markets],
   parameters,

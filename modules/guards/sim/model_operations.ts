@@ -130,7 +130,12 @@ export function protect(context: Context, terms: Input<"protect">): Result {
   const limits = decodeDailyLimits(terms.daily);
   if (limits === undefined || limits.some(({ asset }) => markets.asset(asset) === undefined)) return "badLimits";
   const isChange = tables.protections.has({ owner });
-  if (isEnd && !isChange) return "notProtected";
+  if (isEnd && !isChange) {
+    // RW4: the module still has the rows of a protection that has ended.
+    if (!context.changes.rowDeposits || !replacedIn(tables).has(owner)) return "notProtected";
+    releaseReplaced(context, owner);
+    return "ok";
+  }
   const atMs = isChange ? block.timeMs + 1_000 * parameters.changeSeconds : block.timeMs;
   releaseReplaced(context, owner);
   if (isChange) tables.changes.put({ owner }, { ...terms, atMs });

@@ -2,6 +2,7 @@
 
 import type { AccountId } from "../../../types/ids.ts";
 import { endTrigger } from "../../margin/state/service.ts";
+import { ORDER_END_WORK } from "../../markets/state/service.ts";
 import { addToTotal, type GuardsContext, type Input, idAt, NOBODY, type Outcome, ROWS_MAX, type Row } from "./context.ts";
 import { Counts } from "./counts.ts";
 import { protectionOf } from "./protection.ts";
@@ -10,6 +11,9 @@ import { keysOf, Tally } from "./tally.ts";
 /** X123: what one block does for earlier pauses. */
 const ENDED_ORDERS_MAX = 65_536;
 const PAUSES_MAX = 1_000;
+/** GW4: the work of removing or writing one row, and of ending a trigger. */
+const ROW_WORK = 4;
+const TRIGGER_WORK = 16;
 
 export const NO_LIMITS: Row<"limits"> = { lossUnits: 0, monitor: NOBODY };
 
@@ -51,6 +55,7 @@ export function resume(context: GuardsContext, { owner, subaccount }: Input<"res
   markets.guarding.setPause(slot, 0);
   endOpeningTriggers(context, slot);
   for (const asset of keysOf(context.tables.tallies, slot)) {
+    context.work.charge(ROW_WORK);
     const tally = new Tally().load(context, slot, asset);
     tally.counts = new Counts();
     tally.store(context);
@@ -75,11 +80,13 @@ export function startPause(context: GuardsContext, slot: number, cause: Row<"pau
 }
 
 export function beginBlock(context: GuardsContext): void {
-  const { tables, markets, block } = context;
+  const { tables, markets, block, work } = context;
   let left = ENDED_ORDERS_MAX;
   for (const { key } of tables.ending.count === 0 ? [] : tables.ending.list({ limit: PAUSES_MAX }).entries) {
-    if (left <= 0) break;
-    left -= markets.openOrderCount(key.slot);
+    if (left <= 0 || !work.canStep) break;
+    const count = markets.openOrderCount(key.slot);
+    left -= count;
+    work.charge(2 * ROW_WORK + ORDER_END_WORK * count);
     markets.guarding.endPausedOrders(key.slot);
     endOpeningTriggers(context, key.slot);
     tables.ending.delete(key);
@@ -87,6 +94,7 @@ export function beginBlock(context: GuardsContext): void {
   for (let removed = 0; removed < PAUSES_MAX && tables.pauses.count > 0; removed++) {
     const [first] = tables.pauses.list({ limit: 1 }).entries;
     if (first === undefined || first.key.tillMs > block.timeMs) break;
+    work.charge(ROW_WORK);
     tables.pauses.delete(first.key);
   }
 }
@@ -96,14 +104,16 @@ export function forgetSubaccount(context: GuardsContext, slot: number): void {
   removePause(context, slot);
   removeLimits(context, slot);
   const { tallies, trips } = context.tables;
-  for (const asset of keysOf(tallies, slot)) tallies.delete({ slot, asset });
-  for (const market of keysOf(trips, slot)) trips.delete({ slot, market });
+  const charge = (): void => context.work.charge(ROW_WORK);
+  for (const asset of keysOf(tallies, slot, charge)) tallies.delete({ slot, asset });
+  for (const market of keysOf(trips, slot, charge)) trips.delete({ slot, market });
 }
 
 /** X123: the stops that protect a position stay. The order of ending is that of their ids. */
-function endOpeningTriggers({ margin: { store } }: GuardsContext, slot: number): void {
+function endOpeningTriggers({ margin: { store }, work }: GuardsContext, slot: number): void {
   store.sync();
   const opening = store.accounts[slot]?.triggers.filter(({ isReduceOnly }) => !isReduceOnly) ?? [];
+  work.charge(TRIGGER_WORK * opening.length);
   for (const trigger of opening.sort((left, right) => left.id - right.id)) endTrigger(store, trigger, "cancelled");
   store.flush();
 }

@@ -8,6 +8,9 @@ import { addToTotal, type GuardsContext, type Input, idAt, NOBODY, type Outcome,
 
 type Protection = Row<"protections">;
 
+/** GW4: counting a withdrawal against the daily limits. A transaction without more gas has four. */
+const OUTFLOW_WORK = 24;
+
 /** The terms that hold now; undefined if there are none. */
 export function protectionOf({ tables, block }: GuardsContext, owner: AccountId): Protection | undefined {
   const change = tables.changes.get({ owner });
@@ -34,6 +37,7 @@ export function countOutflow(
   const { owner } = idAt(context, slot);
   const terms = protectionOf(context, owner);
   if (terms === undefined) return true;
+  context.work.charge(OUTFLOW_WORK);
   const left = allowancesOf(terms, context.block.timeMs).find((each) => each.asset === asset)?.left ?? 0;
   if (grains > left && !isForced) return false;
   setLeft(context, owner, terms, { asset, grains: Math.max(0, left - grains) });
@@ -48,12 +52,22 @@ export function protect(context: GuardsContext, terms: Input<"protect">): Outcom
   if (!isEnd && [secondKey, safeAccount].some((key) => key === NOBODY || key === owner)) return "badKeys";
   if (decodeDailyLimits(daily)?.every(({ asset }) => markets.asset(asset) !== undefined) !== true) return "badLimits";
   const present = protectionOf(context, owner);
-  if (present === undefined && isEnd) return "notProtected";
+  if (present === undefined && isEnd) return removeEnded(context, owner);
   if (!tables.protections.has({ owner }) && tables.protections.count >= ROWS_MAX.protections) return "noRoom";
   const atMs = block.timeMs + (present === undefined ? 0 : 1_000 * parameters.changeSeconds);
   store(context, owner, present ?? { ...terms, left: daily, leftMs: atMs });
   if (present !== undefined) setChange(context, owner, { ...terms, atMs });
   emit.protectionSet({ owner, ...terms, atMs });
+  return "ok";
+}
+
+/** RW4: a protection ends without a write, so its row and deposit stay until the owner ends it again. */
+function removeEnded(context: GuardsContext, owner: AccountId): Outcome {
+  const { tables, changes, keyPins } = context;
+  if (!changes.rowDeposits || !tables.protections.has({ owner })) return "notProtected";
+  setChange(context, owner, undefined);
+  keyPins.beforeWrite("protections", owner, undefined);
+  tables.protections.delete({ owner });
   return "ok";
 }
 

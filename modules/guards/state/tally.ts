@@ -132,6 +132,10 @@ export class Tally {
   limitOf(context: GuardsContext, unit: number): number {
     if (this.limit >= 0) return this.limit;
     const { margin, markets } = context;
+    if (this.#hasOwnLimit) {
+      this.limit = bounded(this.#leastUnits * unit);
+      return this.limit;
+    }
     margin.store.sync();
     const account = margin.store.accounts[this.slot];
     const { net, loss } = this.counts;
@@ -141,7 +145,7 @@ export class Tally {
         ? equityOf(account) + Math.min(net, loss)
         : markets.guarding.spotWorthOf(this.slot, this.asset) + loss;
     const share = Math.floor(worth / 10);
-    this.limit = bounded(Math.max(this.#leastUnits * unit, this.#hasOwnLimit ? 0 : share));
+    this.limit = bounded(Math.max(this.#leastUnits * unit, share));
     return this.limit;
   }
 }
@@ -149,12 +153,13 @@ export class Tally {
 const countAt = (word: number, leftMs: number): number => drained(readInteger(WORDS, word), leftMs);
 
 /** The quote assets in which a subaccount has a row of `tallies`, or the markets in which it has one of `trips`. */
-export function keysOf(table: GuardsContext["tables"]["tallies" | "trips"], slot: number): readonly number[] {
+export function keysOf(table: GuardsContext["tables"]["tallies" | "trips"], slot: number, onRow?: () => void): readonly number[] {
   const key = Uint32Array.of(slot, 0);
   const found: number[] = [];
   for (let entry = table.seek(key, 0); entry !== 0; entry = table.next(entry)) {
     table.readKey(entry, key, 0);
     if (key[0] !== slot) break;
+    onRow?.();
     found.push(key[1] as number);
   }
   return found;

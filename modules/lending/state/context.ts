@@ -35,6 +35,8 @@ export interface Parts {
   readonly limits: LendingLimits;
   /** By market. Their order is not state. */
   readonly listings: Map<number, Listing>;
+  /** Whether a rollback has taken back a change of a listing. */
+  readonly undone: { hasListing: boolean; undo(): void };
 }
 
 export type LendingError = keyof typeof lending.errors;

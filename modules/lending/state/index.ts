@@ -35,7 +35,13 @@ export const state = lendingWithLimits(LENDING_LIMITS);
 export function lendingWithLimits(limits: LendingLimits): ModuleState {
   return implement(lending, (context: LendingContext) => {
     const { store } = context.margin;
-    const parts: Parts = { context, store, limits, listings: new Map() };
+    const undone = {
+      hasListing: false,
+      undo() {
+        undone.hasListing = true;
+      },
+    };
+    const parts: Parts = { context, store, limits, listings: new Map(), undone };
     let sales: Sales = new Map();
     const handle = <K extends keyof typeof lending.operations>(name: K, handler: (parts: Parts, input: Input<K>) => Outcome) =>
       decoded(context, name, (input) => {
@@ -95,6 +101,8 @@ function beginBlock(parts: Parts): void {
   endSales(parts);
   const due = poolsOf(parts).filter(({ reserve }) => periodOf(reserve.chargedMs) < periodOf(context.block.timeMs));
   for (const pool of due) {
+    // GW9: it stays due.
+    if (!context.work.canStep) break;
     chargeInterest(parts, pool);
     coverShortfall(parts, pool);
     payRedemptions(parts, pool.asset);
@@ -108,7 +116,9 @@ function register(parts: Parts): void {
   const accountAt = (slot: number): Account => store.accounts[slot] as Account;
   const rules: CollateralRules = {
     read: (slot) => readCollateral(parts, slot),
-    loadPrices: () => loadListings(parts),
+    loadPrices() {
+      if (parts.undone.hasListing) loadListings(parts);
+    },
     planMoves: () => planMoves(parts),
     commitMoves: () => commitMoves(parts),
     watchPresent() {

@@ -21,7 +21,8 @@ export const listingsOf = ({ listings }: Parts): Listing[] =>
   [...listings.values()].sort((left, right) => left.spot.market - right.spot.market);
 
 /** Reads the listings from their table. */
-export function loadListings({ context, store, listings }: Parts): void {
+export function loadListings({ context, store, listings, undone }: Parts): void {
+  undone.hasListing = false;
   const { entries } = context.tables.listings.list({ limit: bounds.COLLATERALS_MAX });
   for (const market of listings.keys()) if (!entries.some(({ key }) => key.market === market)) listings.delete(market);
   for (const { key, value: record } of entries) {
@@ -37,7 +38,8 @@ export function loadListings({ context, store, listings }: Parts): void {
 }
 
 /** A rollback makes margin read its edited pool again, and with that the listings. */
-export function changeListing({ context, store }: Parts, listing: Listing, changes: Partial<ListingRecord>): void {
+export function changeListing({ context, store, undone }: Parts, listing: Listing, changes: Partial<ListingRecord>): void {
+  context.undo.saveAction(undone, 0, 0);
   store.editPool(store.pools.get(listing.spot.quote) as Pool);
   listing.record = { ...listing.record, ...changes };
   listing.lotValue = listing.record.lotValue;
@@ -117,6 +119,7 @@ function addListing(parts: Parts, spot: Market, terms: Omit<Input<"setCollateral
   }
   for (const each of [spot.base, asset]) bank.open({ asset: each });
   store.editPool(pool);
+  context.undo.saveAction(parts.undone, 0, 0);
   tables.listings.put({ market: spot.market }, { ...UNPRICED, ...terms, seller });
   loadListings(parts);
   return listings.get(spot.market);

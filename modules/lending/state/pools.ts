@@ -2,7 +2,7 @@
 
 import { COLLATERALS_MAX, ratePpmAt } from "../../../types/lending/terms.ts";
 import { type Account, addCash, debtOf, equityOf, mulDivFloor, PPM } from "../../margin/state/service.ts";
-import { CHARGED_MS_MAX, YEAR_MS } from "../limits.ts";
+import { CHARGED_MS_MAX, INTEREST_WORK, YEAR_MS } from "../limits.ts";
 import type { Parts, Reserve } from "./context.ts";
 import { addLots, holdersOf, holdingsOf, removeLots } from "./holdings.ts";
 
@@ -70,6 +70,7 @@ export function chargeInterest(parts: Parts, pool: LendingPool): void {
   const accrual = accrualOf(parts, pool);
   let grains = 0;
   for (const account of accrual.debts === 0 ? [] : holdersOf(parts)) {
+    context.work.charge(INTEREST_WORK);
     const debt = account.pool.asset === asset ? debtOf(account) : 0;
     const interest = debt === 0 ? 0 : Math.min(interestOn(debt, accrual), equityOf(account));
     addCash(store, account, -interest);

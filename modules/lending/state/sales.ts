@@ -4,6 +4,7 @@
 import { COLLATERAL_UNITS_MIN } from "../../../types/lending/terms.ts";
 import { MARKET_STATES } from "../../../types/markets/markets.ts";
 import * as margin from "../../margin/state/service.ts";
+import { SALE_WORK } from "../limits.ts";
 import { type Listing, type Parts, secondOf } from "./context.ts";
 import { holdersOf, holdingsOf, removeLots } from "./holdings.ts";
 import { changeListing, listingsOf } from "./listings.ts";
@@ -49,6 +50,7 @@ export function bookSales(parts: Parts, sales: Sales): void {
     for (const { slot, lots: offered } of sale) {
       const lots = Math.min(offered, lotsLeft);
       if (lots === 0) break;
+      context.work.charge(SALE_WORK);
       const account = store.accounts[slot] as margin.Account;
       const grains = margin.mulDivFloor(proceeds, lots, sold);
       const paidIn = removeLots(parts, account, listing, lots);

@@ -3,7 +3,7 @@
 import type { AccountId } from "../../../types/ids.ts";
 import { LENT_UNITS_MIN, REDEMPTIONS_MAX } from "../../../types/lending/terms.ts";
 import * as margin from "../../margin/state/service.ts";
-import { SHARES_MAX } from "../limits.ts";
+import { REDEMPTION_WORK, SHARES_MAX } from "../limits.ts";
 import type { Input, Outcome, Parts } from "./context.ts";
 import { holdersOf, holdingsOf } from "./holdings.ts";
 import { accrualOf, changeReserve, debtsOf, interestOn, type LendingPool, poolOf, worthOf } from "./pools.ts";
@@ -82,6 +82,7 @@ export function payRedemptions(parts: Parts, asset: number): void {
   for (let left = parts.limits.paidMax; left > 0; left--) {
     const [next] = tables.queue.list({ from: { asset, sequence: 0 }, limit: 1 }).entries;
     if (next?.key.asset !== asset) return;
+    parts.context.work.charge(REDEMPTION_WORK);
     const key = { ...next.key, owner: next.value.owner };
     const { shares = 0n, dueMs = 0 } = tables.redemptions.get(key) ?? {};
     const rest = dueMs > block.timeMs ? shares : shares - payShares(parts, key, { shares, kept });

@@ -3,6 +3,7 @@
 
 import { chainIdOf, hashTransaction, sha256 } from "../../../crypto/hashes.ts";
 import { withLatestMarkets } from "../../../crypto/planned_markets.ts";
+import { withRevision } from "../../../crypto/planned_revision.ts";
 import { plannedModuleOf } from "../../../crypto/table_proof.ts";
 import { createLedger, type Ledger } from "../../../ledger/ledger.ts";
 import type { ModuleState } from "../../../ledger/modules/interface.ts";
@@ -28,6 +29,7 @@ import { marketsWithLimits } from "../../markets/state/index.ts";
 import { oracles } from "../../oracles/api.ts";
 import { slotsOf } from "../../oracles/sim/slots.ts";
 import { state as oraclesState } from "../../oracles/state/index.ts";
+import { state as revisionState } from "../../revision/state/index.ts";
 import { venue } from "../../venue/api.ts";
 import { state as venueState } from "../../venue/state/index.ts";
 import { margin } from "../api.ts";
@@ -52,6 +54,8 @@ export interface ChainSetting {
   readonly fees?: { readonly takerPpm: number; readonly makerPpm: number; readonly rebatePpm: number };
   readonly limits?: MarginLimits;
   readonly marketLimits?: MarketLimits;
+  /** 0 unless given. */
+  readonly revision?: number;
   /** Modules that need margin. */
   readonly later?: readonly { readonly state: ModuleState; readonly parameters: Values }[];
 }
@@ -87,7 +91,7 @@ export class Chain {
   #reportedMs = 0;
 
   constructor(setting: ChainSetting) {
-    this.#genesis = genesisOf(setting);
+    this.#genesis = withRevision(genesisOf(setting), setting.revision ?? 0);
     this.#states = [marginWithLimits(setting.limits ?? MARGIN_LIMITS), ...(setting.later ?? []).map(({ state }) => state)];
     this.#markets = marketsWithLimits(setting.marketLimits ?? MARKET_LIMITS);
     this.#builder = setting.people[0] as AccountId;
@@ -106,7 +110,7 @@ export class Chain {
       genesis,
       chainId: chainIdOf(genesis),
       hasher,
-      modules: [this.#markets, buildersState, venueState, oraclesState, ...states],
+      modules: [revisionState, this.#markets, buildersState, venueState, oraclesState, ...states],
     });
   }
 

@@ -10,6 +10,7 @@ import { encodeMarketOperation } from "../../../types/markets/market_operation.t
 import { ALL_MARKETS } from "../../../types/markets/markets.ts";
 import type { Values } from "../../../types/modules/declaration.ts";
 import type { FeedPrice } from "../../../types/oracles/feeds.ts";
+import { LATEST_REVISION } from "../../../types/revisions.ts";
 import { MARKET_LIMITS } from "../../markets/limits.ts";
 import { slotsOf } from "../../oracles/sim/slots.ts";
 import { margin } from "../api.ts";
@@ -64,10 +65,12 @@ const NARROW_LIMITS: MarginLimits = {
   roundsMax: 1,
   impactLevelsMax: 2,
   settlingSeconds: 50,
+  topUpsMax: 1,
+  bankruptMax: 1,
 };
 
 /** Runs until so many operations have executed, or something differs. Every third seed has narrow limits. On even seeds most trading is in
- *  an asset whose amounts come near the bounds of X90. */
+ *  an asset whose amounts come near the bounds of X90. Seeds whose tens are odd have the latest revision, and the others 0. */
 export function compareMargin(given: {
   readonly seed: number;
   readonly operations: number;
@@ -100,7 +103,8 @@ function settingOf(seed: number): Required<Omit<ChainSetting, "later">> {
     fees: seed % 4 < 2 ? { takerPpm: 450, makerPpm: 100, rebatePpm: 0 } : { takerPpm: 700, makerPpm: 0, rebatePpm: 300 },
     limits: seed % 3 === 0 ? NARROW_LIMITS : MARGIN_LIMITS,
     // X76: `cancelAll` then often only marks.
-    marketLimits: seed % 3 === 0 ? { ...MARKET_LIMITS, undoableCancelsMax: 1 } : MARKET_LIMITS,
+    marketLimits: seed % 3 === 0 ? { ...MARKET_LIMITS, undoableCancelsMax: 1, endsMax: 2 } : MARKET_LIMITS,
+    revision: (Math.floor(seed / 10) % 2) * LATEST_REVISION,
   };
 }
 

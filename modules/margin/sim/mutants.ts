@@ -1,6 +1,7 @@
 /** Planted bugs in margin, at least one for each rule. They are found by comparing the module with its model, without a cluster. */
 
 import type { Mutant } from "../../../simulator/mutants/mutant.ts";
+import { BUGS_OF_REVISION_1 } from "./mutants_revision_1.ts";
 
 /** `file` is named without folder and ending. */
 const BUGS: readonly Omit<Mutant, "class">[] = [
@@ -390,4 +391,8 @@ const BUGS: readonly Omit<Mutant, "class">[] = [
   },
 ];
 
-export const MUTANTS: readonly Mutant[] = BUGS.map((bug) => ({ ...bug, class: "margin", file: `modules/margin/state/${bug.file}.ts` }));
+export const MUTANTS: readonly Mutant[] = [...BUGS, ...BUGS_OF_REVISION_1].map((bug) => ({
+  ...bug,
+  class: "margin",
+  file: `modules/margin/state/${bug.file}.ts`,
+}));

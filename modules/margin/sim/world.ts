@@ -4,6 +4,7 @@
 import { ed25519PublicKeyOf, signEd25519 } from "../../../crypto/ed25519_noble.ts";
 import { chainIdOf, sha256 } from "../../../crypto/hashes.ts";
 import { plannedMarketsOf } from "../../../crypto/planned_markets.ts";
+import { withRevision } from "../../../crypto/planned_revision.ts";
 import { plannedModuleOf } from "../../../crypto/table_proof.ts";
 import { createLedger, type Ledger } from "../../../ledger/ledger.ts";
 import type { ActiveModule, ModuleState, ValuesOf } from "../../../ledger/modules/interface.ts";
@@ -28,8 +29,10 @@ import type { InferShape } from "../../../types/schema/index.ts";
 import { buildTransaction, type Operation } from "../../../types/transactions/transaction.ts";
 import { encodeKeys } from "../../../types/venue/announcement.ts";
 import { venue } from "../../../types/venue/venue.ts";
-import { state as marketsState } from "../../markets/state/index.ts";
+import { MARKET_LIMITS, type MarketLimits } from "../../markets/limits.ts";
+import { marketsWithLimits } from "../../markets/state/index.ts";
 import { state as oraclesState } from "../../oracles/state/index.ts";
+import { state as revisionState } from "../../revision/state/index.ts";
 import { state as venueState } from "../../venue/state/index.ts";
 import { margin } from "../api.ts";
 import { MARGIN_LIMITS, type MarginLimits } from "../limits.ts";
@@ -55,6 +58,10 @@ const VALIDATOR_KEY = toHex(ed25519PublicKeyOf(VALIDATOR_SEED));
 
 export interface WorldOptions {
   readonly limits?: Partial<MarginLimits>;
+  readonly marketLimits?: Partial<MarketLimits>;
+  /** 0 unless given. */
+  readonly revision?: number;
+  readonly accountDeposit?: bigint;
   /** Of both perpetuals. */
   readonly terms?: Partial<ListedContract>;
   /** X87: of both feeds; 10% unless given. */
@@ -126,7 +133,7 @@ export class MarginWorld {
   /** Both contracts are live when it returns. */
   constructor(options: WorldOptions = {}) {
     this.#options = options;
-    this.genesis = genesisOf(options);
+    this.genesis = withRevision(genesisOf(options), options.revision ?? 0);
     this.ledger = this.create();
     this.second();
   }
@@ -134,7 +141,8 @@ export class MarginWorld {
   /** Another ledger of this chain, at its beginning. */
   create(): Ledger {
     const { limits, state = marginWithLimits({ ...MARGIN_LIMITS, ...limits }), hasher = pairHasher, suites, later = [] } = this.#options;
-    const modules = [marketsState, venueState, oraclesState, state, ...later.map((each) => each.state)];
+    const markets = marketsWithLimits({ ...MARKET_LIMITS, ...this.#options.marketLimits });
+    const modules = [revisionState, markets, venueState, oraclesState, state, ...later.map((each) => each.state)];
     const audit = this.#options.isAudited === false ? undefined : strictAudit;
     return createLedger({ genesis: this.genesis, chainId: chainIdOf(this.genesis), modules, suites, hasher, audit });
   }
@@ -276,7 +284,7 @@ export const activeOf = ({ modules }: Ledger, { id }: ModuleApi): ActiveModule =
 
 const encoded = (operation: Plan[1]): readonly Operation[] => ("type" in operation ? [encodeMarketOperation(operation)] : operation);
 
-function genesisOf({ terms, fees, signers, jump = "10%", traders = [], later = [] }: WorldOptions): Genesis {
+function genesisOf({ terms, fees, signers, jump = "10%", traders = [], later = [], accountDeposit = 0n }: WorldOptions): Genesis {
   const markets = { venue: idOf("venue"), subaccountFee: 1n, ...DEFAULT_MARKET_FIGURES };
   const contracts = formatContractList(["BTC/USD", "ETH/USD"].map((feed) => ({ feed, asset: USD, lot: "0.01", tick: "0.01", ...terms })));
   const modules = [
@@ -306,6 +314,7 @@ function genesisOf({ terms, fees, signers, jump = "10%", traders = [], later = [
       sealingSuite: 0,
       keygenWindowMs: 2_000,
       builderBondMin: 0n,
+      accountDeposit,
     },
     validators: [{ ...keys, ed25519PublicKey: VALIDATOR_KEY, weight: 1 }],
     assets: [USD, COIN].map((asset) => ({ asset, decimals: 6, issuer: idOf("issuer") })),

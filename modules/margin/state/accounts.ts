@@ -2,7 +2,7 @@
 
 import type { AccountId } from "../../../types/ids.ts";
 import { POSITION_UNITS_MIN, SHARE_UNITS_MIN } from "../limits.ts";
-import { offersOf, strengthOf, strengthUnitsOf } from "./backstops.ts";
+import { offersOf, offersWorkOf, strengthOf, strengthUnitsOf } from "./backstops.ts";
 import { addCash, addPaidIn, allowanceOf, amountOf, changeHeld, payIn } from "./bookings.ts";
 import { collateralValueOf, staleValueOf } from "./collateral.ts";
 import type { MarginError, Outcome } from "./context.ts";
@@ -97,6 +97,7 @@ export function setBackstop(store: Store, account: Account, grains: number): Out
   if (grains > 0 && store.freePositionsOf(account) === 0) return "tooManyPositions";
   if (grains > 0 && units < SHARE_UNITS_MIN) return "marginTooLow";
   if (grains > 0 && !store.offers.has(account.slot) && store.offers.size >= store.limits.offersMax) {
+    store.context.work.charge(offersWorkOf(store));
     const weakest = offersOf(store, strengthUnitsOf).at(-1);
     if (weakest === undefined || strengthUnitsOf(weakest) >= units) return "noRoom";
     store.setOffer(weakest.account, 0);

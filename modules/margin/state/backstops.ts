@@ -1,11 +1,12 @@
 /** X44: standing offers to take over accounts and to buy from funds, and the line in which a block asks them. */
 
+import { POSITION_WORK } from "../limits.ts";
 import { mulDivFloor, PPM } from "./numbers.ts";
 import type { Account, Contract, Pool } from "./records.ts";
 import { NO_LEGS } from "./series.ts";
 import type { Store } from "./store.ts";
 import { isPaused, lotsForSale, planFundSale, planTakeover, sellFromFund, takeOver } from "./takeovers.ts";
-import { freeMarginOf, initialPpmAt, isOpenToTakeover, needOf } from "./valuation.ts";
+import { freeMarginOf, initialPpmAt, isOpenToTakeover, needOf, valuationWorkOf } from "./valuation.ts";
 
 export interface Offer {
   readonly account: Account;
@@ -26,6 +27,13 @@ export function offersOf(store: Store, measure: (offer: Offer) => number): Offer
   return offers.sort((left, right) => measure(right) - measure(left) || left.account.slot - right.account.slot);
 }
 
+/** GW4: the work of `offersOf`. */
+export function offersWorkOf({ offers, accounts }: Store): number {
+  let work = 0;
+  for (const slot of offers.keys()) work += 1 + valuationWorkOf(accounts[slot] as Account);
+  return work;
+}
+
 /** The measure by which offers in different assets compare. */
 export const strengthUnitsOf = ({ strength, account }: Omit<Offer, "grains">): number => Math.floor(strength / account.pool.unit);
 
@@ -36,6 +44,7 @@ export class Backstops {
 
   constructor(store: Store) {
     this.#store = store;
+    store.context.work.charge(offersWorkOf(store));
     const offers = offersOf(store, ({ strength }) => strength).filter(({ strength }) => strength > 0);
     for (const [pool, own] of Map.groupBy(offers, ({ account }) => account.pool)) {
       const line = own.slice(0, store.limits.backstopsMax).map(({ account }) => account);
@@ -72,6 +81,7 @@ export class Backstops {
       const sharePpm = Math.min(shareOf(grains, value), shareOf(freeMarginOf(taker), need));
       const takeover = planTakeover(store, { taker, account }, sharePpm);
       if (typeof takeover === "string") return 0;
+      store.context.work.charge(2 * POSITION_WORK * takeover.legs.length);
       takeOver(store, takeover);
       return takeover.value;
     });
@@ -89,6 +99,7 @@ export class Backstops {
         continue;
       }
       const grains = store.offers.get(taker.slot) ?? 0;
+      store.context.work.charge(2 * valuationWorkOf(taker));
       const value = take(taker, grains);
       if (value === 0) continue;
       store.setOffer(taker, grains - value);

@@ -1,5 +1,6 @@
 /** What runs before the transactions of every block: the second (X41), settlement (X29), and collateral calls (X52). */
 
+import { CALL_WORK, POSITION_WORK } from "../limits.ts";
 import { changePosition, endTrigger } from "./bookings.ts";
 import { checkStep } from "./clearing.ts";
 import { emitCalled, emitClosed } from "./events.ts";
@@ -13,7 +14,8 @@ import { equityOf, maintenanceOf } from "./valuation.ts";
 export function beginBlock(store: Store): void {
   store.sync();
   advanceSecond(store);
-  let budget = store.limits.settledMax;
+  // X131: the other half is for calls and liquidations.
+  let budget = closableOf(store.context.work.left / 2, store.limits.settledMax);
   for (const contract of store.contracts.filter(({ status }) => status === STATUS.settling)) {
     store.flush();
     // X92: a failure here must not take the marks of the other contracts back.
@@ -26,6 +28,9 @@ export function beginBlock(store: Store): void {
   updateCalls(store);
   store.flush();
 }
+
+/** X131: the positions that a hook can close with this work, at most `countMax`. */
+export const closableOf = (work: number, countMax: number): number => Math.min(countMax, Math.ceil(work / POSITION_WORK));
 
 /** X29: closes positions against the fund, whose own position is 0 once all others are. Returns how much of the budget it used. */
 function settle(store: Store, contract: Contract, budget: number): number {
@@ -48,6 +53,7 @@ function settle(store: Store, contract: Contract, budget: number): number {
     store.context.markets.closeContract(market);
     store.context.emit.contractSettled({ market, mark });
   }
+  store.context.work.charge(POSITION_WORK * (holders.length + triggers.length));
   return holders.length + triggers.length;
 }
 
@@ -56,6 +62,7 @@ function updateCalls(store: Store): void {
   const { watch, limits } = store;
   watch.refresh();
   for (const account of store.accountsAt(watch.calls.slots(limits.callsMax))) {
+    store.context.work.charge(CALL_WORK);
     store.editAccount(account);
     account.isCalled = !account.isCalled;
     if (account.isCalled) emitCalled(store, account, { equity: equityOf(account), maintenance: maintenanceOf(account) });

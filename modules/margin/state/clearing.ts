@@ -7,7 +7,7 @@ import { acceptedLots, addOpen, refusalOf } from "./orders.ts";
 import { type Account, type Contract, STATUS, type Trigger } from "./records.ts";
 import type { Store } from "./store.ts";
 import { chooseTriggers, fireTrigger } from "./triggers.ts";
-import { bandPpmOf, equityOf } from "./valuation.ts";
+import { bandPpmOf, equityOf, valuationWorkOf } from "./valuation.ts";
 
 export function createClearing(store: Store): Clearing {
   const fills = new Fills(store);
@@ -28,6 +28,7 @@ export function createClearing(store: Store): Clearing {
   return {
     accept(slot, market, flags, price, size, replaced) {
       const contract = contractOf(market);
+      chargeLargeAccount(store, accountAt(slot));
       const refusal = refusalOf(accountAt(slot), contract, flags, price);
       if (refusal !== 0) return -refusal;
       return acceptedLots(store, accountAt(slot), contract, flags, size, replaced);
@@ -53,6 +54,13 @@ export function createClearing(store: Store): Clearing {
     check: (market) => listed(market) === undefined || isSound(store, [contractOf(market)]),
     ...createSenders(store),
   };
+}
+
+/** X132: an order computes the account's margin when it is accepted, and about twice more when it trades. Its one gas covers that only for a
+ *  small account. */
+function chargeLargeAccount({ context }: Store, account: Account): void {
+  const work = 3 * (valuationWorkOf(account) - 1);
+  if (work > 0 && context.changes.boundedTrading && !context.markets.takeFreeWork(work)) context.work.charge(work);
 }
 
 /** Ends a step outside the markets' own. It throws, so that a failure reaches the node's log (MK8). */

@@ -9,7 +9,7 @@ import { addOpen } from "./orders.ts";
 import { type Account, type Contract, MODE, STATUS } from "./records.ts";
 import { NO_LEGS } from "./series.ts";
 import type { Store } from "./store.ts";
-import { capLotsOf, discountOf, equityOf, keepOf, lotsMaxOf, maintenanceOf, needOf, reducibleOf } from "./valuation.ts";
+import { capLotsOf, discountOf, equityOf, keepOf, lotsMaxOf, maintenanceOf, needOf, reducibleOf, valuationWorkOf } from "./valuation.ts";
 
 const SENT = ORDER_FLAGS.forced | ORDER_FLAGS.triggered;
 const ONLY_REDUCES = ORDER_FLAGS.forced | ORDER_FLAGS.reduceOnly;
@@ -61,11 +61,14 @@ class Side {
 
 export class Fills {
   readonly #store: Store;
+  /** X132. */
+  readonly #isWeighted: boolean;
   readonly #buyer = new Side(false);
   readonly #seller = new Side(true);
 
   constructor(store: Store) {
     this.#store = store;
+    this.#isWeighted = store.context.changes.boundedTrading;
   }
 
   /** The lots that may trade, or one of CANCEL. The taker is looked at first, so that one who fails cancels no maker. */
@@ -74,6 +77,7 @@ export class Fills {
     const { taker, price } = trade;
     const buyer = this.#buyer;
     const seller = this.#seller;
+    if (this.#isWeighted) trade.weight = valuationWorkOf(buyer.account) + valuationWorkOf(seller.account) - 1;
     const first = taker === EVENT_TAKERS.sell ? seller : buyer;
     const second = first === buyer ? seller : buyer;
     let size = this.#cut(first, contract, trade.size);

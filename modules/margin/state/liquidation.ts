@@ -2,22 +2,31 @@
  *  the forced orders when their markets trade. */
 
 import { ORDER_FLAGS, type SendOrder } from "../../markets/state/service.ts";
-import { SHARE_UNITS_MIN } from "../limits.ts";
+import { FORCED_WORK, SHARE_UNITS_MIN } from "../limits.ts";
 import { Backstops } from "./backstops.ts";
 import { emitLiquidating } from "./events.ts";
+import { topUpLate } from "./losses.ts";
 import { smallest } from "./numbers.ts";
 import { type Account, type Contract, MODE } from "./records.ts";
+import { SLOTS } from "./slot_set.ts";
 import type { Store } from "./store.ts";
-import { discountOf, equityOf, hasActiveLots, keepOf, maintenanceOf, positionsMaintenanceOf, rankOf } from "./valuation.ts";
-
-/** Above every slot of a subaccount, so that a rank and a slot make one number that sorts by both. */
-const SLOTS = 2 ** 26;
+import {
+  discountOf,
+  equityOf,
+  hasActiveLots,
+  keepOf,
+  maintenanceOf,
+  positionsMaintenanceOf,
+  rankOf,
+  valuationWorkOf,
+} from "./valuation.ts";
 
 /** By market: the slots of the accounts that get a forced order in this block. */
 export type ForcedQueues = ReadonlyMap<number, readonly number[]>;
 
 /** Call `Store.noteActivity` first. */
 export function chooseForced(store: Store): ForcedQueues {
+  const { work } = store.context;
   const second = Math.floor(store.context.block.timeMs / 1_000);
   const queues = new Map<number, number[]>();
   const enqueue = ({ market }: Contract, { slot }: Account): void => {
@@ -40,7 +49,12 @@ export function chooseForced(store: Store): ForcedQueues {
     }
   }
   for (const account of lowestOf(store, store.limits.forcedMax, (slot) => store.watch.forcedSecondAt(slot) !== second).accounts) {
-    choose(account).relieveAccount(account);
+    // X131: the others keep their turn in this second.
+    if (!work.canStep) break;
+    work.charge(FORCED_WORK + (account.rules === undefined ? 0 : account.positions.length * valuationWorkOf(account)));
+    const line = choose(account);
+    topUpLate(store, account);
+    line.relieveAccount(account);
     const contract = isUnsafe(account) ? (account.rules === undefined ? largestOf : mostRelievingOf)(account) : undefined;
     if (contract !== undefined) enqueue(contract, account);
   }

@@ -3,23 +3,34 @@
 
 import { GONE_REASONS } from "../../../types/markets/market_event.ts";
 import { ALL_MARKETS } from "../../../types/markets/markets.ts";
-import { HELD_MAX } from "../limits.ts";
+import { HELD_MAX, POSITION_WORK, TOP_UP_WORK } from "../limits.ts";
 import { addCash, changePosition, payIn } from "./bookings.ts";
 import { collateralValueOf } from "./collateral.ts";
 import { emitClosed } from "./events.ts";
-import { mulDivFloor } from "./numbers.ts";
+import { mulDivFloor, smallest } from "./numbers.ts";
 import { type Account, type Contract, type Position, STATUS } from "./records.ts";
+import { SLOTS, type SlotSet } from "./slot_set.ts";
 import type { Store } from "./store.ts";
-import { equityOf, watchedEquityOf, worthOf } from "./valuation.ts";
+import { equityOf, rankOf, watchedEquityOf, worthOf } from "./valuation.ts";
 
-/** Returns false if the rounds did not suffice, so that the marks of these contracts have to wait. */
+/** Ranks beyond h = ±1,024 are equal, which keeps a key exact. */
+const RANK_MAX = 2 ** 20;
+
+/** Returns false if the rounds or the block (X131) did not suffice, so that the marks of these contracts have to wait. */
 export function absorbLosses(store: Store, contracts: readonly Contract[]): boolean {
-  const { watch } = store;
+  const { watch, limits, context } = store;
+  const { boundedTrading } = context.changes;
   watch.refresh();
-  for (const account of store.accountsAt(watch.topUps.slots())) topUp(store, account);
+  for (const account of dueOf(store, watch.topUps, limits.topUpsMax)) topUp(store, account);
+  let left = boundedTrading ? limits.bankruptMax : Number.POSITIVE_INFINITY;
   for (let round = 0; round < store.limits.roundsMax; round++) {
     watch.refresh();
-    for (const account of store.accountsAt(watch.negative.slots())) passToFunds(store, account);
+    for (const account of dueOf(store, watch.negative, Math.max(0, left) + 1)) {
+      if (left <= 0) return false;
+      left -= Math.max(1, account.positions.length + (account.collateral?.holdings.length ?? 0));
+      if (topUpLate(store, account)) watch.refresh();
+      if (watch.equityAt(account.slot) < 0) passToFunds(store, account);
+    }
     let isStable = true;
     for (const contract of contracts) {
       const fund = store.fundOf(contract);
@@ -37,6 +48,25 @@ export function absorbLosses(store: Store, contracts: readonly Contract[]): bool
   return false;
 }
 
+/** X131: an account that had no turn among the top-ups gets it before anything is closed. Returns whether it has a limit for that. */
+export function topUpLate(store: Store, account: Account): boolean {
+  if (!store.context.changes.boundedTrading || account.topUpLimit === 0) return false;
+  topUp(store, account);
+  return true;
+}
+
+/** X131: the first `count` accounts of a set of the watch list, the lowest h first. Before that rule, all of them by slot. */
+function dueOf(store: Store, set: SlotSet, count: number): Account[] {
+  const { watch, context } = store;
+  if (!context.changes.boundedTrading) return store.accountsAt(set.slots());
+  const keys = Float64Array.from(set.slots(), (slot) => {
+    const equity = watch.equityAt(slot);
+    const rank = Math.sign(equity) * Math.min(RANK_MAX, rankOf(Math.abs(equity), Math.max(1, watch.maintenanceAt(slot))));
+    return (RANK_MAX + rank) * SLOTS + slot;
+  });
+  return store.accountsAt(smallest(keys, count).map((key) => key % SLOTS));
+}
+
 /** The holders of lots in a contract that `isMeant` accepts, by slot. */
 export function holdersOf(contract: Contract, isMeant: (position: Position) => boolean): Uint32Array {
   const slots: number[] = [];
@@ -48,6 +78,7 @@ export function holdersOf(contract: Contract, isMeant: (position: Position) => b
 function topUp(store: Store, account: Account): void {
   const { watch, context } = store;
   const { pool, slot, topUpSource } = account;
+  context.work.charge(TOP_UP_WORK);
   const key = store.keyOf(account);
   const source = context.markets.subaccountOf(key.owner, topUpSource);
   if (source === 0) return;
@@ -65,6 +96,7 @@ function passToFunds(store: Store, account: Account): void {
   const deficit = -store.watch.equityAt(slot);
   endOrders(store, account);
   const positions = account.positions.filter(({ size }) => size !== 0);
+  store.context.work.charge(POSITION_WORK * (positions.length + (account.collateral?.holdings.length ?? 0)));
   const losses = positions.map(lossOf);
   const loss = sumOf(losses);
   passToLenders(account, loss);
@@ -131,6 +163,7 @@ function deleverage(store: Store, { account: fund, contract, size: held }: Posit
   const holders = store.accountsAt(holdersOf(contract, ({ size }) => size * sign < 0));
   const sizes = Float64Array.from(holders, (account) => Math.abs(account.positionIn(contract)?.size ?? 0));
   const shares = sharesOf(sizes, total);
+  store.context.work.charge(POSITION_WORK * holders.length);
   let paid = 0;
   store.editPool(pool);
   for (let index = 0; index < holders.length; index++) {

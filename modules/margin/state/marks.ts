@@ -14,6 +14,7 @@ import type { Store } from "./store.ts";
 import { equityOf } from "./valuation.ts";
 
 const HOUR_MS = 3_600_000;
+const CANNOT_WAIT = { cannotWait: true } as const;
 
 interface Move {
   readonly contract: Contract;
@@ -121,7 +122,7 @@ function tryMoves(store: Store, moves: readonly Move[]): MoveResult {
     if (result === "moved") store.collateral?.commitMoves();
     watchPresentPrices(store);
     return checkStep(store, "new marks");
-  });
+  }, CANNOT_WAIT);
   store.sync();
   watchPresentPrices(store);
   return isKept ? result : "failed";

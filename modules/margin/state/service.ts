@@ -16,10 +16,12 @@ export {
   LOTS_MAX,
   MARK_MAX,
   POSITION_UNITS_MIN,
+  POSITION_WORK,
   PRICE_MAX,
   SHARE_UNITS_MIN,
 } from "../limits.ts";
 export { hasUnknownMark, keptOf, openAccount, ownSlotOf, takeOut, whyNotReleased, withdraw } from "./accounts.ts";
+export { closableOf } from "./begin_block.ts";
 export { addCash, addPaidIn, allowanceOf, amountOf, changeHeld, changePosition, endTrigger } from "./bookings.ts";
 export { checkStep } from "./clearing.ts";
 export * from "./collateral.ts";

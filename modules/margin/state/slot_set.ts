@@ -1,5 +1,8 @@
 /** A set of slots of subaccounts, one bit each. It lists them in ascending order, which is the order of the rules and of memory. */
 
+/** Above every slot of a subaccount, so that a rank and a slot make one number that sorts by both. */
+export const SLOTS = 2 ** 26;
+
 export class SlotSet {
   size = 0;
   #bits = new Int32Array(32);

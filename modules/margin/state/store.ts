@@ -10,10 +10,9 @@ import type { MarginContext } from "./context.ts";
 import { type AccountKey, Keys } from "./keys.ts";
 import { Account, Contract, type Listing, MODE, Pool, Position, type Row, type SeriesRules, STATUS, type Trigger } from "./records.ts";
 import { SeriesList } from "./series.ts";
+import { KIND, loadPosition, reloadPosition, Undone } from "./undone.ts";
+import { firesOnFall } from "./valuation.ts";
 import { WatchList } from "./watch_list.ts";
-
-/** In the order in which they are read again, since each refers to those before it. */
-const KIND = { pool: 0, contract: 1, account: 2 } as const;
 
 export type { AccountKey };
 
@@ -33,8 +32,7 @@ export class Store implements Undoable {
   /** MC1: the grains that the flushed edits since the last check have created. */
   imbalance = 0;
   readonly #byMarket = new Map<number, Contract>();
-  readonly #undone = [new Set<number>(), new Set<number>(), new Set<number>()] as const;
-  #isUndone = false;
+  readonly #undone = new Undone();
   #isBuilt = false;
   readonly #pending: (Pool | Contract | Account | Position)[] = [];
   readonly #keys: Keys;
@@ -107,13 +105,13 @@ export class Store implements Undoable {
   }
 
   editAccount(account: Account): void {
-    if (!account.isPending) this.#note(account, KIND.account, account.slot);
+    if (!account.isPending) this.#note(account, KIND.balance, account.slot);
     this.watch.noteAccount(account.slot);
   }
 
   /** For its open orders. A change of its size also edits the account. */
   editPosition(position: Position): void {
-    if (!position.isPending) this.#note(position, KIND.account, position.account.slot);
+    if (!position.isPending) this.#note(position, KIND.position + position.contract.market, position.account.slot);
   }
 
   flush(): void {
@@ -143,20 +141,21 @@ export class Store implements Undoable {
   }
 
   undo(kind: number, id: number): void {
-    this.#undone[kind]?.add(id);
-    this.#isUndone = true;
+    this.#undone.add(kind, id);
     this.#pending.length = 0;
     this.imbalance = 0;
   }
 
   sync(): void {
-    if (!this.#isUndone) return;
-    const [pools, contracts, accounts] = this.#undone;
+    if (this.#undone.isEmpty) return;
+    const { pools, contracts, accounts, balances, positions } = this.#undone;
     for (const asset of pools) this.#loadPool(asset);
     for (const market of contracts) this.#loadContract(market);
     for (const slot of accounts) this.#reloadAccount(slot);
-    for (const undone of this.#undone) undone.clear();
-    this.#isUndone = false;
+    for (const slot of balances) if (!accounts.has(slot)) this.#reloadBalance(this.accounts[slot] as Account);
+    for (const [slot, markets] of positions)
+      if (!accounts.has(slot)) for (const market of markets) reloadPosition(this, this.#keys, this.accounts[slot] as Account, market);
+    this.#undone.clear();
   }
 
   /** Reads all tables, unless `activate` has done so. */
@@ -211,6 +210,7 @@ export class Store implements Undoable {
   addAccount({ owner, subaccount }: AccountKey, { slot, pool, mode }: Pick<Account, "slot" | "pool" | "mode">): Account {
     const { accounts } = this.context.tables;
     const account = new Account(slot, pool);
+    this.context.undo.saveAction(this, KIND.account, slot);
     this.editAccount(account);
     account.mode = mode;
     account.entry = accounts.insert(this.#keys.wordsOf({ owner, subaccount }), 0);
@@ -220,6 +220,7 @@ export class Store implements Undoable {
 
   /** It has no money, positions or triggers. */
   removeAccount(account: Account): void {
+    // That also has a rollback read the whole account again.
     this.setOffer(account, 0);
     this.editAccount(account);
     this.context.tables.accounts.remove(account.entry);
@@ -356,6 +357,12 @@ export class Store implements Undoable {
     row.read(this.#value);
   }
 
+  #reloadBalance(account: Account): void {
+    this.#read(this.context.tables.accounts, account, account.entry);
+    account.collateral = this.collateral?.read(account.slot);
+    this.watch.noteAccount(account.slot);
+  }
+
   #reloadAccount(slot: number): void {
     const { tables, markets } = this.context;
     for (const position of this.accounts[slot]?.positions ?? []) position.contract.holders.delete(position);
@@ -373,27 +380,15 @@ export class Store implements Undoable {
     const { accounts, positions, triggers, offers } = this.context.tables;
     accounts.readValue(entry, this.#value, 0);
     const account = new Account(Account.slotIn(this.#value), this.pools.get(Account.assetIn(this.#value)) as Pool);
-    this.#read(accounts, account, entry);
+    account.entry = entry;
+    this.#reloadBalance(account);
     this.#place(account);
-    this.watch.noteAccount(account.slot);
-    account.positions = this.#keys.entriesBelow(positions, account).flatMap(([at, market]) => {
-      const contract = this.cleared(market);
-      if (contract === undefined) this.series.unread.add(account.slot);
-      if (contract === undefined) return [];
-      const position = new Position(account, contract);
-      this.#read(positions, position, at);
-      position.contract.holders.add(position);
-      return position;
-    });
+    account.positions = this.#keys.entriesBelow(positions, account).flatMap(([at, market]) => loadPosition(this, account, { at, market }));
     this.series.noteHolder(account);
     account.isVault = this.series.rules?.isVault(account.slot) ?? false;
-    account.collateral = this.collateral?.read(account.slot);
     for (const [, id] of this.#keys.entriesBelow(triggers, account)) {
       this.#attach(account, { ...(triggers.get({ ...this.keyOf(account), id }) as Trigger), id, slot: account.slot });
     }
     if (offers.find(this.#keys.below(account, 0), 0) !== 0) this.offers.set(account.slot, offers.get(this.keyOf(account))?.grains ?? 0);
   }
 }
-
-/** X70: does it fire at or below its price? Otherwise it fires at or above it. */
-export const firesOnFall = ({ kind, side }: Pick<Trigger, "kind" | "side">): boolean => (kind === "stop") === (side === "sell");

@@ -7,11 +7,13 @@ import { POSITION_UNITS_MIN, PRICE_MAX } from "../limits.ts";
 import { endTrigger } from "./bookings.ts";
 import type { Outcome } from "./context.ts";
 import { type Account, type Contract, STATUS, type Trigger } from "./records.ts";
-import { firesOnFall, type Store } from "./store.ts";
-import { equityOf, reducibleOf } from "./valuation.ts";
+import type { Store } from "./store.ts";
+import { equityOf, firesOnFall, reducibleOf } from "./valuation.ts";
 
 /** The ids below are those of forced orders, which take their market's number. */
 const TRIGGER_ID_FIRST = 2 ** 32;
+/** GW4: the search for an account with uncovered triggers, through one bit for each subaccount. */
+const UNCOVERED_WORK = 256;
 
 type Placement = ValuesOf<typeof margin.operations.placeTrigger>;
 
@@ -28,6 +30,7 @@ export function placeTrigger(store: Store, account: Account, contract: Contract,
   if (account.triggers.some(({ id }) => id === placed.id)) return "triggerExists";
   if (account.triggers.length >= limits.accountTriggersMax) return "tooManyTriggers";
   const isFull = context.tables.triggers.count >= limits.triggersMax;
+  if (isFull) context.work.charge(UNCOVERED_WORK);
   const displaced = isFull ? firstUncovered(store) : undefined;
   if (isFull && displaced === undefined) return "noRoom";
   if (equityOf(account) < (account.triggers.length + 1) * POSITION_UNITS_MIN * pool.unit) return "marginTooLow";

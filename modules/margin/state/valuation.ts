@@ -3,7 +3,7 @@
 import { CAPS_MAX, LOTS_MAX, POSITION_UNITS_MIN } from "../limits.ts";
 import { collateralValueOf, debtKeepOf, debtNeedOf, staleValueOf, suspendedValueOf } from "./collateral.ts";
 import { fractionCeil, mulDivFloor, PPM, rateCeil } from "./numbers.ts";
-import type { Account, Contract, Position, Price } from "./records.ts";
+import type { Account, Contract, Position, Price, Trigger } from "./records.ts";
 import { NO_LEGS } from "./series.ts";
 
 /** X32: the funding of so many lots, rounded against their holder, for a sum per lot of `whole` + `fraction` / 2^32 grains. */
@@ -132,3 +132,9 @@ export const hasActiveLots = ({ positions }: Account): boolean => positions.some
 
 /** X44. Call `Store.noteActivity` first. */
 export const isOpenToTakeover = (account: Account): boolean => 3 * equityOf(account) < 2 * maintenanceOf(account) && hasActiveLots(account);
+
+/** X70: does it fire at or below its price? Otherwise it fires at or above it. */
+export const firesOnFall = ({ kind, side }: Pick<Trigger, "kind" | "side">): boolean => (kind === "stop") === (side === "sell");
+
+/** GW4: the work of computing an account's margin once. A portfolio's takes twelve scenarios for each position. */
+export const valuationWorkOf = ({ positions, rules }: Account): number => 1 + (positions.length >> (rules === undefined ? 4 : 2));

@@ -27,3 +27,14 @@ t.test("X29 to X32, X35 to X37, X41 to X46, MC1, MC4, MC5: compareMargin: module
   }
   t.same(missedBy(reached), [], "every branch of the model, every operation and every error is reached");
 });
+
+t.test(
+  "X131, X132: compareMargin: module and model are equal at the latest revision, with budgets of one account and two orders",
+  async (t) => {
+    for (const seed of [15, 18]) {
+      const { difference, reached } = compareMargin({ seed, operations: 5_000 });
+      t.equal(difference, undefined, `seed ${seed}`);
+      t.ok(reached.has("X45 one fund"), "accounts pass to the fund");
+    }
+  },
+);

@@ -68,6 +68,7 @@ export const NARROW_LIMITS: ChainLimits = {
     expiriesMax: 4,
     auctionTradesMax: 2,
     middleLevelsMax: 2,
+    endsMax: 1,
   },
 };
 

@@ -1,9 +1,11 @@
 /** Runs the same random blocks through the ledger and its model, with sealed lanes, bundles that are rolled back, dry runs in between,
  *  and restores at any block. Codes, events and roots must be equal, and the invariants must hold. */
 
+import { withRevision } from "../../../crypto/planned_revision.ts";
 import type { SimulatedModule } from "../../../simulator/module_sim.ts";
 import { createStream, type Stream } from "../../../simulator/trace/streams.ts";
 import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";
+import { LATEST_REVISION } from "../../../types/revisions.ts";
 import {
   ASSETS,
   beginningOfTrade,
@@ -48,6 +50,8 @@ export interface ComparisonOptions {
   readonly seed: number;
   readonly operations: number;
   readonly versions: Versions;
+  /** Left out: the latest in seeds whose tens are odd, and otherwise 0. */
+  readonly revision?: number;
   readonly modules: readonly SimulatedModule[];
   readonly onProgress?: ((run: Comparison) => void) | undefined;
 }
@@ -94,9 +98,9 @@ class ComparedRun {
   readonly ends = new Set<string>();
   difference: string | undefined;
 
-  constructor({ seed, operations, versions, modules }: ComparisonOptions) {
+  constructor({ seed, operations, versions, modules, revision = (Math.floor(seed / 10) % 2) * LATEST_REVISION }: ComparisonOptions) {
     this.#upgradeAfter = versions === "upgrade" ? operations / 4 : Number.POSITIVE_INFINITY;
-    const genesis = comparedGenesis({ hasDeposits: seed % 2 === 1, version: versions === 2 ? 2 : 1 });
+    const genesis = withRevision(comparedGenesis({ hasDeposits: seed % 2 === 1, version: versions === 2 ? 2 : 1 }), revision);
     this.#both = new ModelledChain({ genesis, limits: limitsOf(seed, versions), modules });
     this.#stream = createStream(seed, "markets");
     this.#traders = { model: this.#both.markets, stream: this.#stream, people: TRADERS, assets: ASSETS };

@@ -27,7 +27,7 @@ export class MarketsModel extends ModelState {
     for (const market of this.markets.all()) this.before.set(market.market, { market, best: this.#bestPricesIn(market) });
     const unconfirmed = this.#unconfirmedSales();
     for (const order of unconfirmed) this.end(order, "room");
-    let room = this.limits.expiriesMax - unconfirmed.length;
+    let room = Math.min(this.endsMax, this.limits.expiriesMax - unconfirmed.length);
     const due = this.orders.all().filter((order) => this.isOver(order));
     due.sort((left, right) => left.till - right.till || left.slot - right.slot);
     const ending = due.slice(0, room);
@@ -37,10 +37,9 @@ export class MarketsModel extends ModelState {
     silent.sort((left, right) => left.cancelAfter - right.cancelAfter || left.slot - right.slot);
     for (const subaccount of silent) {
       if (room <= 0) return;
-      const own = this.ordersOf(subaccount.name);
-      for (const order of own) this.end(order, "silence");
+      room -= this.turnCostOf(subaccount.name);
+      for (const order of this.ordersOf(subaccount.name)) this.end(order, "silence");
       this.subaccounts.set(subaccount.name, { ...subaccount, cancelAfter: 0 });
-      room -= own.length;
     }
     this.marks.settleBySlot(room);
   }
@@ -49,7 +48,7 @@ export class MarketsModel extends ModelState {
   finish(): void {
     const markets = this.markets.all().sort((left, right) => left.market - right.market);
     const first = markets.length === 0 ? 0 : this.height % markets.length;
-    const room = { trades: this.limits.tradesMax, vainLooks: this.limits.vainLooksMax };
+    const room = { trades: this.limits.tradesMax, vainLooks: this.limits.vainLooksMax, cancels: this.endsMax };
     for (const market of [...markets.slice(first), ...markets.slice(0, first)]) {
       if (this.#hasChanged(market)) this.reportMarket(market);
       this.#reportEnded(market);
@@ -70,11 +69,15 @@ export class MarketsModel extends ModelState {
       const sales = own.filter(({ side }) => side === "sell");
       return { market, sales, beyond: sales.length - (own.length - sales.length) };
     });
-    const [most] = sides.sort((left, right) => right.beyond - left.beyond || left.market - right.market);
-    if (most === undefined || most.beyond <= 0) return [];
+    sides.sort((left, right) => right.beyond - left.beyond || left.market - right.market);
     const placeOf = ({ resting }: ModelOrder): number => resting?.place ?? 0;
-    most.sales.sort((left, right) => Number(right.price - left.price) || placeOf(right) - placeOf(left));
-    return most.sales.slice(0, Math.min(tooMany, most.beyond, this.limits.expiriesMax));
+    const surpluses = sides.map(({ sales, beyond }) =>
+      sales.sort((left, right) => Number(right.price - left.price) || placeOf(right) - placeOf(left)).slice(0, Math.max(0, beyond)),
+    );
+    const { ordersMax, ordersCrowded, expiriesMax } = this.limits;
+    if (!this.changes.evictsAcrossMarkets) return (surpluses[0] ?? []).slice(0, Math.min(tooMany, expiriesMax));
+    // X133
+    return surpluses.flat().slice(0, Math.min(tooMany + ((ordersMax - ordersCrowded) >> 3), expiriesMax));
   }
 
   #bestPricesIn({ market }: ModelMarket): BestPrices {
@@ -100,10 +103,11 @@ export class MarketsModel extends ModelState {
   }
 
   #match(step: ModelStep): void {
-    if (this.version === 1) return matchInVersion1(step);
     const { makers, takers } = step.arrivals();
+    step.ownCancels = makers.length + takers.length;
     for (const order of [...makers, ...takers]) if (step.isMarked(order)) step.end(order, "cancelled");
-    if (isInAuction(step.market)) matchInAuction(step);
+    if (this.version === 1) matchInVersion1(step);
+    else if (isInAuction(step.market)) matchInAuction(step);
     else matchContinuously(step);
   }
 }

@@ -10,11 +10,11 @@ export function matchInAuction(step: ModelStep): void {
   const { model, market } = step;
   const entered = enter(step);
   if (market.state !== "open" || market.auctionAtMs > model.timeMs) return;
-  cancelDead(step);
+  if (!cancelDead(step)) return;
   const price = findPrice(step);
   if (price !== undefined && !tradeAt(price, entered, step)) return;
   const unfilled = step.orders().filter(({ mode }) => mode === "immediateOrCancel");
-  for (const order of unfilled.sort((one, other) => one.slot - other.slot)) step.end(order, "unfilled");
+  for (const order of unfilled.sort((one, other) => one.slot - other.slot)) if (!step.cancel(order, "unfilled")) return;
   if (market.batchMs !== 0) model.changeMarket(market, { auctionAtMs: model.timeMs + market.batchMs });
   else {
     model.changeMarket(market, { auctionAtMs: 0 });
@@ -40,14 +40,17 @@ function enter(step: ModelStep): number {
   return entering.length;
 }
 
-/** Walks both sides as far as they could trade. */
-function cancelDead(step: ModelStep): void {
+/** Walks both sides as far as they could trade. Returns false if a cancel found no room (X132). */
+function cancelDead(step: ModelStep): boolean {
+  const stuck: Side[] = [];
   const queues = { buy: step.queue("buy"), sell: step.queue("sell") };
   const arrive = (side: Side): { readonly price: bigint; size: bigint } | undefined => {
     for (let order = queues[side].shift(); order !== undefined; order = queues[side].shift()) {
       const why = step.whyDead(order);
       if (why === undefined) return { price: order.price, size: order.size };
-      step.end(order, why);
+      if (step.cancel(order, why)) continue;
+      stuck.push(side);
+      break;
     }
     return undefined;
   };
@@ -59,6 +62,7 @@ function cancelDead(step: ModelStep): void {
     if (buy.size === 0n) buy = arrive("buy");
     if (sale.size === 0n) sale = arrive("sell");
   }
+  return stuck.length === 0;
 }
 
 /** Demand and supply change only at a limit, so the best price is at or beside a limit, or at the reference. */

@@ -62,8 +62,8 @@ function take(given: ModelOrder, step: ModelStep): void {
     if (met === undefined) return leave(taker, step);
     const why = whyCancelled(met, taker, step);
     if (why !== undefined) {
-      step.end(met, why);
-      continue;
+      if (step.cancel(met, why)) continue;
+      return step.end(taker, "room");
     }
     if (hasTraded && step.room === 0) return step.end(taker, "room");
     if (hasTraded) step.useRoom();

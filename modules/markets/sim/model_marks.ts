@@ -2,7 +2,7 @@
 
 import { ALL_MARKETS } from "../../../types/markets/markets.ts";
 import type { ModelMark, ModelSubaccount } from "./model_records.ts";
-import type { ModelState } from "./model_state.ts";
+import { isMeant, type ModelState } from "./model_state.ts";
 
 const WHOLE: ModelMark = { market: ALL_MARKETS, sides: 3 };
 const PENALTY_MS = 3_600_000;
@@ -13,6 +13,8 @@ export const isWhole = ({ market, sides }: ModelMark): boolean => market === WHO
 export class ModelMarks {
   readonly #model: ModelState;
   #looksLeft: number;
+  /** X132: the orders that have ended at once, and by settling. */
+  readonly #ended = { atOnce: 0, settled: 0 };
   /** By slot of the subaccount. */
   readonly #settled = new Map<number, number>();
   readonly #takenBack = new Set<number>();
@@ -27,7 +29,11 @@ export class ModelMarks {
     const count = model.ordersOf(name).length;
     if (count <= this.#looksLeft) {
       this.#looksLeft -= count;
-      return model.endMeant(name, meant);
+      if (this.#ended.atOnce < model.endsMax) {
+        this.#ended.atOnce += model.endMeant(name, meant);
+        return;
+      }
+      if (count === 0) return;
     }
     const { mark } = model.subaccountOf(name);
     let next = meant;
@@ -46,6 +52,9 @@ export class ModelMarks {
     const looks = (this.#settled.get(slot) ?? 0) + model.ordersOf(name).length;
     if (looks > model.limits.looksMax) return false;
     this.#settled.set(slot, looks);
+    const ending = model.ordersOf(name).filter((order) => isMeant(order, mark)).length;
+    if (this.#ended.settled >= model.endsMax && ending > 0 && !model.takeWork(8 * ending)) return false;
+    this.#ended.settled += ending;
     // Outside a linked chain or a group, a refusal of the operation takes nothing back.
     if (isUndoable) {
       this.#end(subaccount);
@@ -60,7 +69,7 @@ export class ModelMarks {
     let left = expiries;
     for (const subaccount of marked.sort((one, other) => one.slot - other.slot)) {
       if (left <= 0) return;
-      left -= this.#model.ordersOf(subaccount.name).length;
+      left -= this.#model.turnCostOf(subaccount.name);
       this.#end(subaccount);
     }
   }

@@ -84,7 +84,7 @@ export function whyNotAll(
     missing -= order.size;
     trades += 1;
   }
-  if (missing <= 0n && trades <= tradesMax) return undefined;
+  if (missing <= 0n && trades <= tradesMax && looks - trades <= step.ownCancels + step.blockRoom.cancels) return undefined;
   step.blockRoom.vainLooks -= looks;
   return missing <= 0n || (isHurried && looks === count) ? "room" : "unfilled";
 }
@@ -108,8 +108,9 @@ function take(given: ModelOrder, step: ModelStep): void {
     if (met === undefined) return mode === "limit" ? step.rest(taker) : step.end(taker, "unfilled");
     if (!allows({ side, price: bound }, met.price)) return step.end(taker, "band");
     const why = whyCancelled(met, taker, step);
-    if (why !== undefined) step.end(met, why);
-    else if (step.room === 0) return step.end(taker, "room");
+    if (why !== undefined) {
+      if (!step.cancel(met, why)) return step.end(taker, "room");
+    } else if (step.room === 0) return step.end(taker, "room");
     else {
       step.useRoom();
       tradeWithBook(taker, met, step);

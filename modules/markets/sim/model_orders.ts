@@ -133,8 +133,9 @@ export class ModelOrderOperations extends ModelValidation {
     const subaccount = this.#served(fields, "cancel", market);
     if (!this.isFine || subaccount === undefined) return;
     const meant = { market, sides };
-    if (this.model.version > 1) {
+    if (this.model.version > 1)
       this.#raiseNumber(subaccount, { market, number: Math.min(Number(fields.value("number")), this.#numberMax) });
+    if (this.model.version > 1 || this.model.changes.boundedTrading) {
       return this.model.marks.cancelAll(subaccount.name, meant, { isUndoable: this.acting.isUndoable === true });
     }
     this.failIf(!this.#mayLookThrough(subaccount.name, isWhole(meant)), CODES.cancelTooCostly);

@@ -26,6 +26,8 @@ export interface ModelMarketLimits {
   /** X71, X80 */
   readonly auctionTradesMax: number;
   readonly middleLevelsMax: number;
+  /** X132 */
+  readonly endsMax: number;
 }
 
 export interface ModelMarketAsset {

@@ -3,6 +3,7 @@
 import { assert } from "../../../types/assert.ts";
 import type { GoneReason, MarketEvent } from "../../../types/markets/market_event.ts";
 import { ALL_MARKETS, type MarketParameters } from "../../../types/markets/markets.ts";
+import { changesOf } from "../../../types/revisions.ts";
 import { ModelMoney } from "./model_money.ts";
 import { type BestPrices, type Prices, pricesOf } from "./model_prices.ts";
 import type {
@@ -42,6 +43,10 @@ export class ModelState {
   /** Registers what to do if the current linked chain or group is rolled back. */
   readonly onUndo: (undo: () => void) => void;
   #isForGood = false;
+  /** Set before each block. */
+  changes = changesOf(0);
+  /** X132: returns whether the running transaction's allowance covers the work. */
+  takeWork: (work: number) => boolean = () => false;
   version = 1;
   height = 0;
   timeMs = 0;
@@ -105,6 +110,16 @@ export class ModelState {
     return this.assets.get(String(quote))?.unit ?? 0n;
   }
 
+  /** X132: the orders that may end in a block for one cause. */
+  get endsMax(): number {
+    return this.changes.boundedTrading ? this.limits.endsMax : Number.POSITIVE_INFINITY;
+  }
+
+  /** What a subaccount's turn takes of the expiries of a block. */
+  turnCostOf(subaccount: string): number {
+    return this.ordersOf(subaccount).length || Number(this.changes.boundedTrading);
+  }
+
   /** X11 */
   isTooSmall({ price, size }: Pick<ModelOrder, "price" | "size">, market: ModelMarket): boolean {
     return price * size * market.tickValue < BigInt(this.parameters.orderUnitsMin) * this.unitOf(market);
@@ -162,8 +177,11 @@ export class ModelState {
     this.ended.set(String(order.slot), { order, why });
   }
 
-  endMeant(subaccount: string, meant: ModelMark): void {
-    for (const order of this.ordersOf(subaccount)) if (isMeant(order, meant)) this.end(order, "cancelled");
+  /** Returns how many it has ended. */
+  endMeant(subaccount: string, meant: ModelMark): number {
+    const ending = this.ordersOf(subaccount).filter((order) => isMeant(order, meant));
+    for (const order of ending) this.end(order, "cancelled");
+    return ending.length;
   }
 
   /** Frees an order's money and slot, without an event. */

@@ -12,6 +12,8 @@ import { isMeant, type ModelState } from "./model_state.ts";
 export interface BlockRoom {
   trades: number;
   vainLooks: number;
+  /** X132 */
+  cancels: number;
 }
 
 export interface Match {
@@ -50,6 +52,8 @@ export class ModelStep {
   readonly absent = new Set<string>();
   /** The market's open orders by name. */
   readonly #orders: Map<string, ModelOrder>;
+  /** X132: the cancels that the orders of this block still allow in this market. */
+  ownCancels = 0;
   #tradesLeft: number;
   #venueFees = 0n;
 
@@ -71,6 +75,15 @@ export class ModelStep {
   useRoom(): void {
     this.#tradesLeft -= 1;
     this.blockRoom.trades -= 1;
+  }
+
+  /** X132: ends a resting order that cannot trade. Returns false, and leaves it, if the block has no room for that. */
+  cancel(order: ModelOrder, why: GoneReason): boolean {
+    if (this.ownCancels > 0) this.ownCancels -= 1;
+    else if (this.blockRoom.cancels > 0) this.blockRoom.cancels -= 1;
+    else return false;
+    this.end(order, why);
+    return true;
   }
 
   orders(): ModelOrder[] {

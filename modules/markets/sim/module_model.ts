@@ -26,6 +26,7 @@ export class MarketsModuleModel implements ModuleModel {
   readonly model: MarketsModel;
   readonly #operations: ModelMarketOperations;
   readonly #storage: ModelContext["storage"];
+  readonly #kernel: ModelContext["kernel"];
 
   constructor(parameters: MarketParameters, context: ModelContext) {
     // Tests that fill the tables add lower limits of the markets to the ledger's.
@@ -33,6 +34,8 @@ export class MarketsModuleModel implements ModuleModel {
     this.model = new MarketsModel({ parameters, limits }, context.onUndo);
     this.#operations = new ModelMarketOperations(this.model, ledgerFor(context));
     this.#storage = context.storage;
+    this.#kernel = context.kernel;
+    this.model.takeWork = (work) => context.kernel().takeWork(work);
   }
 
   upgrade({ id, version, parameters }: PlannedModule, block: ModelBlock): boolean {
@@ -43,6 +46,7 @@ export class MarketsModuleModel implements ModuleModel {
   }
 
   beginBlock(block: ModelBlock): void {
+    this.model.changes = this.#kernel().changes();
     this.model.begin(block);
   }
 

@@ -1,6 +1,7 @@
 /** Planted bugs in the markets (X1 to X27). They are found by comparing ledger and model on random operations, without a cluster. */
 
 import type { Mutant } from "../../../simulator/mutants/mutant.ts";
+import { BUGS_OF_REVISION_1 } from "./mutants_revision_1.ts";
 import { BUGS_OF_VERSION_2 } from "./mutants_version_2.ts";
 
 const ACCOUNTS = "modules/markets/state/account_executor.ts";
@@ -209,4 +210,7 @@ const BUGS: readonly MarketsMutant[] = [
   },
 ];
 
-export const MUTANTS: readonly Mutant[] = [...BUGS, ...BUGS_OF_VERSION_2].map((bug) => ({ ...bug, class: "markets" }));
+export const MUTANTS: readonly Mutant[] = [...BUGS, ...BUGS_OF_VERSION_2, ...BUGS_OF_REVISION_1].map((bug) => ({
+  ...bug,
+  class: "markets",
+}));

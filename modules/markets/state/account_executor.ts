@@ -22,7 +22,7 @@ import type { MarketBlockContext } from "./market_block.ts";
 import { AGENT, FIELD, MARKET_ASSET, SUBACCOUNT } from "./market_layout.ts";
 import type { MarketsState } from "./markets_state.ts";
 import type { MarketParty } from "./party.ts";
-import { SUBACCOUNTS_TABLE, subaccountDepositOf } from "./rows.ts";
+import { HOLDINGS_TABLE, SUBACCOUNTS_TABLE, subaccountDepositOf } from "./rows.ts";
 import type { FillListener } from "./service.ts";
 
 const { ok } = OPERATION_CODES;
@@ -199,6 +199,18 @@ export class AccountExecutor {
     assets.setInteger(asset, MARKET_ASSET.held, assets.getInteger(asset, MARKET_ASSET.held) - grains);
     holdings.change(holding, -grains, 0);
     return ok;
+  }
+
+  /** X134: the sender pays for the holdings that its operation has added to `used` ones. */
+  payForHoldings(used: number): number {
+    const { holdings, limits } = this.#state;
+    const added = holdings.records.count - used;
+    if (added <= 0) return ok;
+    writeAmount(this.#amount, 0, BigInt(added) * this.#ledger.deposits.priceOf(HOLDINGS_TABLE, { used, max: limits.holdingsMax }));
+    const [payer, payee] = [this.#accountOf(this.#feeAsset), this.#ledger.accounts.find(accountKey(FEE_ACCOUNT, this.#feeAsset))];
+    const code = this.#validateMove({ payer, payee, amount: this.#amount });
+    if (code === ok) this.#move(payer, payee, this.#amount);
+    return code;
   }
 
   /** X54: the owner limits the value of one order. */

@@ -44,8 +44,10 @@ export class MarketAuction {
     // X82: all orders of a spot market lie within its band, so only the reference matters here.
     if (clearing === undefined) step.band.load(step.state, market, timeMs);
     const price = findAuctionPrice(step);
+    // X132: an auction that runs out of room is still due in the next block.
+    if (price === undefined) return;
     if (price !== 0 && !this.#tradeAt(price)) return;
-    this.#endLeftovers();
+    if (!this.#endLeftovers()) return;
     const batchMs = markets.get(market, MARKET.batchMs);
     if (batchMs !== 0) return markets.setInteger(market, MARKET.auctionAtMs, timeMs + batchMs);
     if (step.isCrossed()) return;
@@ -89,25 +91,27 @@ export class MarketAuction {
   #tradeAt(price: number): boolean {
     const step = this.#step;
     const { book, market } = step;
-    step.marketRoom = step.state.limits.auctionTradesMax;
+    step.room.marketTrades = step.state.limits.auctionTradesMax;
     let [lastBuyer, lastSeller, hasRoom] = [0, 0, true];
     step.listener.isAuctionFirm = true;
     for (;;) {
       const [bid, ask] = [book.best(market, false), book.best(market, true)];
       if (bid < price || ask === 0 || ask > price) break;
-      hasRoom = this.#entered > 0 || step.tradesLeft > 0;
+      hasRoom = this.#entered > 0 || step.room.tradesLeft > 0;
       if (!hasRoom) break;
       const [buyer, seller] = [book.first(market, false, bid), book.first(market, true, ask)];
       // Once a clearing has cancelled an order, trading goes beyond the orders that the search for the price has seen.
       const hasDead = step.clearing !== undefined && (this.#endIfDead(buyer) || this.#endIfDead(seller));
       if (hasDead || !step.trade({ buyer, seller, price, taker: "auction" })) {
         step.listener.isAuctionFirm = false;
-        continue;
+        hasRoom = step.room.useCancels(hasDead ? 1 : step.weight);
+        if (hasRoom) continue;
+        break;
       }
       lastBuyer = buyer;
       lastSeller = seller;
       if (this.#entered > 0) this.#entered--;
-      else step.useRoom();
+      else step.room.useTrades(step.weight);
     }
     for (const order of [lastBuyer, lastSeller]) {
       if (order !== 0 && (step.flagsOf(order) & ORDER_OPTIONS.immediateOrCancel) === 0) step.endIfDust(order);
@@ -121,20 +125,25 @@ export class MarketAuction {
     return reason !== undefined;
   }
 
-  /** Ends the orders that were for one auction, and those that cross beyond the band, which would keep the book crossed. */
-  #endLeftovers(): void {
+  /** Ends the orders that were for one auction, and those that cross beyond the band, which would keep the book crossed. Returns
+   *  false if some have to wait. */
+  #endLeftovers(): boolean {
     const step = this.#step;
     const { book, market, band } = step;
     const { records } = step.state.orders;
     for (const order of Uint32Array.from(this.#waiting.get(market) ?? []).sort()) {
       const isOurs = order < records.table.count && step.isResting(order) && records.get(order, ORDER.market) === market;
-      if (isOurs && (step.flagsOf(order) & ORDER_OPTIONS.immediateOrCancel) !== 0) step.cancel(order, GONE_REASONS.unfilled);
+      if (!isOurs || (step.flagsOf(order) & ORDER_OPTIONS.immediateOrCancel) === 0) continue;
+      if (!step.room.useCancels(1)) return false;
+      step.cancel(order, GONE_REASONS.unfilled);
     }
     this.#waiting.delete(market);
     while (step.isCrossed()) {
       const [bid, ask] = [book.best(market, false), book.best(market, true)];
-      if (ask <= band.high && bid >= band.low) return;
+      if (ask <= band.high && bid >= band.low) break;
+      if (!step.room.useCancels(1)) return false;
       step.cancel(ask > band.high ? book.first(market, false, bid) : book.first(market, true, ask), GONE_REASONS.band);
     }
+    return true;
   }
 }

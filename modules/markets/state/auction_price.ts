@@ -13,8 +13,11 @@ interface Range {
   readonly surplus: number;
 }
 
-/** Returns 0 if nothing can trade within the band. */
-export function findAuctionPrice(step: MarketStep): number {
+/** X132: the search for a tighter limit takes as long as so many cancels. */
+const TIGHTENING_CANCELS = 16;
+
+/** Returns 0 if nothing can trade within the band, and undefined if the block has no room to cancel all that cannot trade (X132). */
+export function findAuctionPrice(step: MarketStep): number | undefined {
   const { low, high, reference } = step.band;
   const buys = new Walk(step, false);
   const sales = new Walk(step, true);
@@ -27,6 +30,7 @@ export function findAuctionPrice(step: MarketStep): number {
     buys.use(size);
     sales.use(size);
   }
+  if (buys.isCutShort || sales.isCutShort) return undefined;
   if (volume === 0) return 0;
   // Every price in `from` to `to` has that volume. The surplus is 0 between the best orders that are left, and grows towards each side.
   const ranges = [{ from: Math.max(from, buys.limit + 1), to: sales.limit === 0 ? to : Math.min(to, sales.limit - 1), surplus: 0 }];
@@ -68,6 +72,8 @@ class Walk {
   /** Of the present order: its limit, 0 at the end of the side, and the lots that are not paired yet. */
   limit = 0;
   left = 0;
+  /** It stands at the end because it had no room for a cancel. */
+  isCutShort = false;
   readonly #step: MarketStep;
   readonly #isSell: boolean;
   /** By subaccount, the lots of its orders so far, where a clearing or a listener needs them. */
@@ -94,9 +100,12 @@ class Walk {
       const reason = step.whyDead(order) ?? this.#cover(order);
       if (reason === undefined) break;
       const failing = order;
-      order = this.#after(failing);
       const isAboutPrice = reason === GONE_REASONS.money || reason === GONE_REASONS.lossLimit;
-      if (!isAboutPrice || !this.#tighten(failing)) step.cancel(failing, reason);
+      const mayTighten = isAboutPrice && (step.flagsOf(order) & ORDER_FLAGS.reduceOnly) !== 0;
+      this.isCutShort = !step.room.useCancels(mayTighten ? TIGHTENING_CANCELS : 1);
+      order = this.isCutShort ? 0 : this.#after(failing);
+      if (this.isCutShort) break;
+      if (!mayTighten || !this.#tighten(failing)) step.cancel(failing, reason);
       else if (order === 0 || !isWithin(this.#isSell, step.priceOf(failing), step.priceOf(order))) order = failing;
     }
     this.#order = order;
@@ -139,7 +148,7 @@ class Walk {
     const step = this.#step;
     const { reference } = step.band;
     const limit = step.band.cut(this.#isSell, step.priceOf(order));
-    if ((step.flagsOf(order) & ORDER_FLAGS.reduceOnly) === 0 || reference === 0) return false;
+    if (reference === 0) return false;
     if (!isWithin(this.#isSell, reference, limit) || !this.#mayTradeAt(order, reference)) return false;
     let [price, failing] = [reference, limit];
     while (Math.abs(price - failing) > 1) {

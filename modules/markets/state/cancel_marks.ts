@@ -3,10 +3,12 @@
 
 import type { RecordStore } from "../../../ledger/tables/record_store.ts";
 import type { Undoable, UndoLog } from "../../../ledger/tables/undo_log.ts";
+import type { LegacyWork } from "../../../ledger/work/interface.ts";
 import { GONE_REASONS } from "../../../types/markets/market_event.ts";
 import { CANCEL_SIDES, ORDER_OPTIONS } from "../../../types/markets/market_operation.ts";
 import { ALL_MARKETS } from "../../../types/markets/markets.ts";
-import type { MarketLimits } from "../limits.ts";
+import type { Changes } from "../../../types/revisions.ts";
+import { type MarketLimits, ORDER_END_WORK } from "../limits.ts";
 import { ORDER, STATUS, SUBACCOUNT } from "./market_layout.ts";
 import type { OrderStore } from "./order_store.ts";
 import { ORDER_FLAGS } from "./service.ts";
@@ -28,9 +30,12 @@ interface Parts {
   readonly subaccounts: RecordStore;
   readonly orders: OrderStore;
   readonly limits: MarketLimits;
+  readonly changes: Changes;
 }
 
 export class CancelMarks implements Undoable {
+  /** X132: the running transaction's allowance. A shard has none. */
+  work: Pick<LegacyWork, "take"> | undefined;
   readonly #state: Parts;
   readonly #undo: UndoLog;
   /** Subaccounts that earlier blocks left marked. The record counts. */
@@ -39,6 +44,9 @@ export class CancelMarks implements Undoable {
   readonly #looks = new Map<number, number>();
   readonly #wasted = new Set<number>();
   #left = 0;
+  /** X132: the orders that may still end at once, and those that settling may end without a charge. */
+  #endsLeft = 0;
+  #settledLeft = 0;
   #nowMs = 0;
 
   constructor(state: Parts, undo: UndoLog) {
@@ -49,23 +57,41 @@ export class CancelMarks implements Undoable {
   /** Call before anything of a block or a dry run is executed. */
   beginBlock(timeMs: number): void {
     this.#nowMs = timeMs;
-    this.#left = this.#state.limits.undoableCancelsMax;
+    const { limits, changes } = this.#state;
+    this.#left = limits.undoableCancelsMax;
+    this.#endsLeft = this.#settledLeft = changes.boundedTrading ? limits.endsMax : Number.POSITIVE_INFINITY;
     this.#looks.clear();
     this.#wasted.clear();
   }
 
   cancelAll(subaccount: number, scope: CancelScope): void {
     const count = this.#state.orders.lists.countOf(subaccount);
-    if (count <= this.#left) {
-      this.#left -= count;
-      return this.endOrders(subaccount, scope);
-    }
+    if (count > this.#left) return this.#addMark(subaccount, scope);
+    this.#left -= count;
+    this.endOrMark(subaccount, scope, GONE_REASONS.cancelled);
+  }
+
+  /** X132: ends the orders while the block has room for that, and otherwise marks them. */
+  endOrMark(subaccount: number, scope: CancelScope, reason: number): void {
+    if (this.#endsLeft > 0) this.#endsLeft -= this.endOrders(subaccount, scope, reason);
+    else if (this.#state.orders.lists.countOf(subaccount) > 0) this.#addMark(subaccount, scope);
+  }
+
+  /** X132: uses the block's room for so many orders that end at once. Returns false if it has less. */
+  takeEnds(count: number): boolean {
+    if (count > Math.max(0, this.#endsLeft)) return false;
+    this.#endsLeft -= count;
+    return true;
+  }
+
+  #addMark(subaccount: number, scope: CancelScope): void {
     const marked = this.#markOf(subaccount);
+    if (isWhole(marked)) return;
     if (marked.sides === 0 || marked.market === scope.market) {
       return this.#mark(subaccount, { market: scope.market, sides: scope.sides | marked.sides });
     }
     // A record holds one mark. Cancelling too much is safer than refusing.
-    this.#mark(subaccount, isWhole(scope) || isWhole(marked) || !this.settle(subaccount) ? WHOLE : scope);
+    this.#mark(subaccount, isWhole(scope) || !this.settle(subaccount) ? WHOLE : scope);
   }
 
   /** Ends the marked orders of a subaccount now. Returns false if it has used up its own budget for that. */
@@ -76,9 +102,18 @@ export class CancelMarks implements Undoable {
     const looks = (this.#looks.get(subaccount) ?? 0) + orders.lists.countOf(subaccount);
     if ((hasPenalty && this.#undo.isOpen) || looks > limits.looksMax) return false;
     this.#looks.set(subaccount, looks);
+    if (this.#settledLeft <= 0 && !this.#payForSettling(subaccount)) return false;
     this.#undo.saveAction(this, 0, subaccount);
-    this.#clear(subaccount);
+    this.#settledLeft -= this.#clear(subaccount);
     return true;
+  }
+
+  #payForSettling(subaccount: number): boolean {
+    const { lists } = this.#state.orders;
+    const mark = this.#markOf(subaccount);
+    let count = 0;
+    for (let slot = lists.firstOf(subaccount); slot !== 0; slot = lists.next(slot)) if (this.isMeant(slot, mark)) count++;
+    return count === 0 || this.work?.take(ORDER_END_WORK * count) === true;
   }
 
   undo(_: number, subaccount: number): void {
@@ -91,12 +126,15 @@ export class CancelMarks implements Undoable {
     return subaccounts.get(subaccount, SUBACCOUNT.markedSides) !== 0 && this.isMeant(order, this.#markOf(subaccount));
   }
 
-  endOrders(subaccount: number, scope: CancelScope, reason: number = GONE_REASONS.cancelled): void {
+  /** Returns how many it has ended. */
+  endOrders(subaccount: number, scope: CancelScope, reason: number = GONE_REASONS.cancelled): number {
     const { orders } = this.#state;
+    const before = orders.lists.countOf(subaccount);
     for (let slot = orders.lists.firstOf(subaccount), next = 0; slot !== 0; slot = next) {
       next = orders.lists.next(slot);
       if (this.isMeant(slot, scope)) orders.end(slot, reason);
     }
+    return before - orders.lists.countOf(subaccount);
   }
 
   /** Before a block: settles subaccounts by slot until they had `budget` orders. */
@@ -107,9 +145,14 @@ export class CancelMarks implements Undoable {
       if (left <= 0) return;
       this.#waiting.delete(subaccount);
       if (this.#markOf(subaccount).sides === 0) continue;
-      left -= this.#state.orders.lists.countOf(subaccount);
+      left -= this.turnCostOf(subaccount);
       this.#clear(subaccount);
     }
+  }
+
+  /** What ending a subaccount's orders takes of the expiries of a block. X132: one without orders counts too. */
+  turnCostOf(subaccount: number): number {
+    return Math.max(this.#state.orders.lists.countOf(subaccount), this.#state.changes.boundedTrading ? 1 : 0);
   }
 
   /** Call for each subaccount that a block has changed or a restore has loaded. */
@@ -126,9 +169,10 @@ export class CancelMarks implements Undoable {
     }
   }
 
-  #clear(subaccount: number): void {
-    this.endOrders(subaccount, this.#markOf(subaccount));
+  #clear(subaccount: number): number {
+    const ended = this.endOrders(subaccount, this.#markOf(subaccount));
     this.#mark(subaccount, { market: 0, sides: 0 });
+    return ended;
   }
 
   #markOf(subaccount: number): CancelScope {

@@ -123,6 +123,7 @@ function start(
   { reader, declared, set }: { readonly reader: TransactionReader; readonly declared: DeclaredModules; readonly set: ShardSet },
 ): ModuleHooks {
   markets.clearings.declared = declared;
+  markets.marks.work = declared.workOf(api);
   const executor = new MarketExecutor({ ledger, state: markets, reader, parameters: genesis.parameters });
   const block = new MarketBlock(markets);
   const hub = new Hub({ state: markets, block, set, reader });
@@ -149,6 +150,7 @@ function start(
     setContext(context) {
       markets.listener = declared.calleeOf<FillListener>(LISTENER);
       markets.marks.beginBlock(context.timeMs);
+      markets.freeOrderWork = markets.limits.freeOrderWorkMax;
       executor.setContext(context);
     },
     endBlock: () => (hasShards() ? hub.finishBlock() : block.finish()),

@@ -11,6 +11,7 @@ import { GONE_REASONS } from "../../../types/markets/market_event.ts";
 import { WHOLE } from "./cancel_marks.ts";
 import { inOrderOfEntry } from "./entry_order.ts";
 import { EventLog } from "./event_log.ts";
+import { emptyMarkets, evictAcrossMarkets } from "./evictions.ts";
 import { checkMarkets } from "./market_checks.ts";
 import { MARKET, MIRRORED_WORDS, ORDER, STATUS, SUBACCOUNT } from "./market_layout.ts";
 import { MarketRunner } from "./market_runner.ts";
@@ -61,6 +62,10 @@ export class MarketBlock {
     const { orders, subaccounts, limits, marks } = this.#state;
     marks.beginBlock(context.timeMs);
     let left = limits.expiriesMax - this.#makeRoom();
+    if (this.#state.changes.boundedTrading) {
+      left = Math.min(left, limits.endsMax);
+      left -= emptyMarkets(this.#state, left);
+    }
     const isExpired = (slot: number): boolean =>
       this.#isDue(this.#expiries, slot, orders.records.getInteger(slot, ORDER.tillMs)) &&
       orders.records.get(slot, ORDER.status) === STATUS.open;
@@ -73,7 +78,7 @@ export class MarketBlock {
       this.#isDue(this.#cancelAfters, slot, subaccounts.getInteger(slot, SUBACCOUNT.cancelAfter));
     for (let slot = this.#cancelAfters.due(context.height - 1); slot !== 0 && left > 0; slot = this.#cancelAfters.due(context.height - 1)) {
       if (!isCancelDue(slot)) continue;
-      left -= orders.lists.countOf(slot);
+      left -= marks.turnCostOf(slot);
       marks.endOrders(slot, WHOLE, GONE_REASONS.silence);
       subaccounts.setInteger(slot, SUBACCOUNT.cancelAfter, 0);
     }
@@ -86,6 +91,7 @@ export class MarketBlock {
     const { orders, markets, limits } = this.#state;
     const tooMany = orders.records.count - limits.ordersCrowded;
     if (tooMany <= 0) return 0;
+    if (this.#state.changes.evictsAcrossMarkets) return evictAcrossMarkets(this.#state, tooMany);
     // X81: the shares of all sides of all markets together leave half of the table to others.
     const share = Math.floor(limits.ordersCrowded / (4 * markets.count));
     let [crowded, most, isSell] = [0, 0, true];

@@ -79,6 +79,9 @@ function hasReservedBits(words: Uint32Array, at: number, kind: number, version: 
   return bits !== 0;
 }
 
+/** The operations with which anybody can add holdings. */
+const ADDING_KINDS: readonly number[] = [KINDS.place, KINDS.quote, KINDS.deposit];
+
 export class MarketExecutor implements OperationHandler {
   readonly urgent: OperationHandler["urgent"];
   readonly #state: MarketsState;
@@ -141,6 +144,24 @@ export class MarketExecutor implements OperationHandler {
   /** Executes the operation at word `at` of the reader. The kernel has checked its kind and its flags. */
   execute(kind: number, at: number): number {
     if (hasReservedBits(this.#words, at, kind, this.#state.version)) return OPERATION_CODES.reservedField;
+    return this.#state.hasHoldingFees && ADDING_KINDS.includes(kind) ? this.#executeWithFee(kind, at) : this.#dispatch(kind, at);
+  }
+
+  /** X134. */
+  #executeWithFee(kind: number, at: number): number {
+    const { undo, holdings } = this.#state;
+    const used = holdings.records.count;
+    undo.open();
+    const code = this.#dispatch(kind, at) || this.#accounts.payForHoldings(used);
+    if (code === OPERATION_CODES.ok) undo.close();
+    else {
+      undo.rollBack();
+      this.forget();
+    }
+    return code;
+  }
+
+  #dispatch(kind: number, at: number): number {
     const { others } = this.#state;
     // The governor runs the venue's operations from a reader of its own.
     return others === undefined || kind >= KINDS.assetAdmit ? this.#executeHere(kind, at) : this.#route(others, kind, at);

@@ -14,6 +14,8 @@ export const MARKET = {
   quote: 1,
   lot: 2,
   tickValue: 4,
+  /** X132: one of GONE_REASONS while all its orders wait to end. */
+  endingReason: 6,
   state: 8,
   /** X84: the id of the module that clears a contract market, and 1 once it has closed the market for good. */
   clearing: 9,

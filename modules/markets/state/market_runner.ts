@@ -47,7 +47,7 @@ export class MarketRunner {
     const { version, undo, meta } = this.#state;
     if (version === 1) return this.#match(market, work);
     const arrived = [work.entering, work.sealed, work.open].map(({ items, count }) => items.slice(0, count));
-    const before = { room: { ...this.#step.room }, place: readInteger(meta.words, MARKETS_META.place), events: this.#log.count };
+    const before = { room: this.#step.room.copy(), place: readInteger(meta.words, MARKETS_META.place), events: this.#log.count };
     undo.open();
     const { depth } = undo;
     try {
@@ -93,7 +93,16 @@ export class MarketRunner {
     const [state, step] = [this.#state, this.#step];
     step.begin(market);
     const { clearing } = step;
-    if (state.version > 1) for (const list of [work.entering, work.sealed, work.open]) this.#dropMarked(list);
+    const lists = [work.entering, work.sealed, work.open];
+    const endingReason = state.markets.get(market, MARKET.endingReason);
+    if (endingReason !== 0) {
+      // X132: nothing trades until all its orders have ended.
+      for (const { items, count } of lists) for (const order of items.subarray(0, count)) step.drop(order, endingReason);
+      assert(clearing?.check(market) ?? true, "X47: the clearing's check holds after new orders have ended");
+      return;
+    }
+    step.room.marketCancels = work.entering.count + work.sealed.count + work.open.count;
+    if (state.hasMarks) for (const list of lists) this.#dropMarked(list);
     if (clearing !== undefined) step.band.load(state, market, step.timeMs);
     const isTrading = clearing?.isTrading(market) ?? true;
     if (!isTrading && !isInAuction(state, market)) {

@@ -18,6 +18,7 @@ import { MARKET, MARKET_ASSET, MARKETS_META, ORDER, STATUS, SUBACCOUNT } from ".
 import type { MarketsState } from "./markets_state.ts";
 import type { OrderBook } from "./order_book.ts";
 import { Band, TradedPrices } from "./reference.ts";
+import { Room } from "./room.ts";
 import { CANCEL, type Clearing, ORDER_FLAGS, type Trade, VERDICT } from "./service.ts";
 
 const TAKERS = { ...EVENT_TAKERS, auction: 4 } as const;
@@ -32,23 +33,13 @@ export interface Pair {
   readonly taker: keyof typeof TAKERS;
 }
 
-/** X26, X74: what a block still allows. */
-export interface Room {
-  trades: number;
-  forcedTrades: number;
-  /** The resting orders that failing fillOrKill orders may scan. */
-  vainLooks: number;
-}
-
 export class MarketStep {
   readonly state: MarketsState;
   readonly book: OrderBook;
   readonly log: EventLog;
   /** Loaded only where an auction or a clearing needs it. */
   readonly band = new Band();
-  room: Room = { trades: 0, forcedTrades: 0, vainLooks: 0 };
-  /** The trades that this market still allows. */
-  marketRoom = 0;
+  room = new Room();
   height = 0;
   timeMs = 0;
   market = 0;
@@ -57,7 +48,7 @@ export class MarketStep {
   readonly #prices = new TradedPrices();
   readonly #assetKey = new Uint32Array(MARKET_ASSET.keyWords);
   readonly #trade: Writable<Trade> = {
-    ...{ market: 0, price: 0, size: 0, taker: 0, buyerFee: 0, sellerFee: 0, isUnrewarded: false },
+    ...{ market: 0, price: 0, size: 0, taker: 0, buyerFee: 0, sellerFee: 0, isUnrewarded: false, weight: 1 },
     ...{ buyer: 0, buyerFlags: 0, buyerOpen: 0, seller: 0, sellerFlags: 0, sellerOpen: 0 },
   };
   /** X27: the current 30-day period. */
@@ -75,17 +66,16 @@ export class MarketStep {
   }
 
   beginBlock({ height, timeMs }: { readonly height: number; readonly timeMs: number }): void {
-    const { tradesMax, forcedTradesMax, vainLooksMax } = this.state.limits;
     this.height = height;
     this.timeMs = timeMs;
     this.#period = Math.floor(timeMs / FEE_PERIOD_MS);
-    this.room = { trades: tradesMax, forcedTrades: forcedTradesMax, vainLooks: vainLooksMax };
+    this.room.beginBlock(this.state.limits, this.state.changes);
   }
 
   begin(market: number): void {
     const { markets, assets, limits } = this.state;
     this.market = market;
-    this.marketRoom = limits.marketTradesMax;
+    this.room.marketTrades = limits.marketTradesMax;
     this.clearing = this.state.clearingOf(market);
     this.#lot = markets.getInteger(market, MARKET.lot);
     this.#tickValue = markets.getInteger(market, MARKET.tickValue);
@@ -208,14 +198,9 @@ export class MarketStep {
     return true;
   }
 
-  /** X26: cancels do not count, because each order was paid for and is cancelled only once. */
-  get tradesLeft(): number {
-    return Math.min(this.room.trades, this.marketRoom);
-  }
-
-  useRoom(): void {
-    this.room.trades--;
-    this.marketRoom--;
+  /** X132: of the last trade. */
+  get weight(): number {
+    return this.#trade.weight;
   }
 
   /** Trades the smaller of the two open sizes, or what the clearing allows of it. Returns false if the clearing or the listener
@@ -225,6 +210,7 @@ export class MarketStep {
     const trade = this.#trade;
     trade.size = Math.min(this.sizeOf(buyer), this.sizeOf(seller));
     trade.isUnrewarded = false;
+    trade.weight = 1;
     if (this.clearing === undefined) this.#setSpotFees(pair);
     else if (!this.#mayClear(this.clearing, pair)) return false;
     if (this.listener.isOn && !this.#isAllowed(pair)) return false;

@@ -75,6 +75,8 @@ export class MarketsState {
   isMatching = false;
   /** X64: true while the governor runs an operation of the venue. */
   isGovernorActing = false;
+  /** X132: what is left of `freeOrderWorkMax` in this block or dry run. */
+  freeOrderWork = 0;
   /** X120: looked up before each block and each dry run. */
   listener: Callee<FillListener> | undefined;
   /** Set on the hub once the markets are started. */
@@ -128,6 +130,16 @@ export class MarketsState {
   /** RV2: the same on the hub and on every shard. */
   get changes(): Changes {
     return changesOf(this.#chain.revision);
+  }
+
+  /** X76, X132: whether `cancelAll` may leave a mark. */
+  get hasMarks(): boolean {
+    return this.version > 1 || this.changes.boundedTrading;
+  }
+
+  /** X134. */
+  get hasHoldingFees(): boolean {
+    return this.holdings.records.count >= this.limits.freeHoldingsMax && this.changes.holdingFees;
   }
 
   /** SH1: the hub included. */

@@ -31,7 +31,7 @@ import { writeGrains } from "./integers.ts";
 import { LISTENER } from "./listener.ts";
 import { MARKET, MARKET_ASSET, STATUS, SUBACCOUNT } from "./market_layout.ts";
 import { isInAuction, setAuction, setMarketState } from "./market_mode.ts";
-import { ordersOf } from "./market_orders.ts";
+import { endMarketOrders } from "./market_orders.ts";
 import type { MarketsState } from "./markets_state.ts";
 import { MarketParty } from "./party.ts";
 import type { FillListener, Guarding, MarketsService, ShardsService } from "./service.ts";
@@ -210,15 +210,17 @@ export class ModuleService implements MarketsService {
     return this.#state.marks.settle(subaccount);
   }
 
+  takeFreeWork(work: number): boolean {
+    this.#state.freeOrderWork -= work;
+    return this.#state.freeOrderWork >= 0;
+  }
+
   endOrders(subaccount: number, market: number, reason: number): void {
     const { orders, subaccounts } = this.#state;
     this.#beforeChange(1 + orders.lists.countOf(subaccount));
     if (!this.#isOpen(subaccount) || subaccounts.get(subaccount, SUBACCOUNT.claimedBy) !== this.#id)
       throw new TypeError(`the module has not claimed a subaccount in slot ${subaccount}`);
-    for (let slot = orders.lists.firstOf(subaccount), next = 0; slot !== 0; slot = next) {
-      next = orders.lists.next(slot);
-      if (this.#state.marks.isMeant(slot, { market, sides: CANCEL_SIDES.both })) this.#end(slot, reason);
-    }
+    this.#state.marks.endOrMark(subaccount, { market, sides: CANCEL_SIDES.both }, reasonOf(reason));
   }
 
   endMarketOrders(market: number, reason: number): void {
@@ -264,9 +266,8 @@ export class ModuleService implements MarketsService {
   }
 
   #endAll(market: number, reason: number): void {
-    const { book } = this.#state;
-    this.#beforeChange(1 + book.countOf(market, false) + book.countOf(market, true));
-    for (const slot of ordersOf(this.#state, market)) this.#end(slot, reason);
+    this.#beforeChange(0);
+    endMarketOrders(this.#state, { market, reason: reasonOf(reason) }, (count) => this.#beforeChange(1 + count));
   }
 
   free(subaccount: number, asset: number): number {
@@ -346,11 +347,6 @@ export class ModuleService implements MarketsService {
     return true;
   }
 
-  #end(order: number, reason: number): void {
-    if (!REASONS.includes(reason)) throw new TypeError(`${reason} is not one of GONE_REASONS`);
-    this.#state.orders.end(order, reason);
-  }
-
   #beforeWrite(work: number): void {
     this.#frame.spendToWrite(work);
     this.#parts.forget();
@@ -387,6 +383,11 @@ export class ModuleService implements MarketsService {
 }
 
 const REASONS: readonly number[] = Object.values(GONE_REASONS);
+
+function reasonOf(reason: number): number {
+  if (!REASONS.includes(reason)) throw new TypeError(`${reason} is not one of GONE_REASONS`);
+  return reason;
+}
 
 function grainsOf(grains: number): number {
   if (!Number.isSafeInteger(grains) || grains < 0) throw new TypeError(`grains: expected a whole number from 0, not ${grains}`);

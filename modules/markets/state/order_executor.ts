@@ -166,9 +166,9 @@ export class OrderExecutor {
     const denied =
       market === ALL_MARKETS ? this.#validateParty(at, AGENT_RIGHTS.cancel, market) : this.#validateMarket(at, AGENT_RIGHTS.cancel);
     if (denied !== ok) return denied;
-    const { marks, version } = this.#state;
+    const { marks, hasMarks } = this.#state;
     const { subaccount } = this.#party;
-    if (version > 1) {
+    if (hasMarks) {
       this.refuseQuotesBelow(Math.min(number, quoteNumberMax(this.#context.timeMs)), market);
       marks.cancelAll(subaccount, { market, sides });
     } else if (this.#canLookThrough(subaccount, isWhole({ market, sides }))) marks.endOrders(subaccount, { market, sides });
@@ -176,14 +176,15 @@ export class OrderExecutor {
     return ok;
   }
 
-  /** X75. Without room for a record, the number counts for all markets. */
+  /** X75. Without room for a record, or where one has a fee (X134), the number counts for all markets. */
   refuseQuotesBelow(number: number, market: number): void {
-    const { quoteNumbers, subaccounts, holdings, limits } = this.#state;
+    const { quoteNumbers, subaccounts, holdings, limits, hasHoldingFees } = this.#state;
     const { subaccount } = this.#party;
     const slot = market === ALL_MARKETS ? 0 : quoteNumbers.find(subaccount, market);
     if (number <= quoteNumbers.least(subaccount, slot)) return;
     if (slot !== 0) quoteNumbers.set(slot, number);
-    else if (market !== ALL_MARKETS && holdings.records.count < limits.holdingsMax) quoteNumbers.set(quoteNumbers.add(subaccount), number);
+    else if (market !== ALL_MARKETS && holdings.records.count < limits.holdingsMax && !hasHoldingFees)
+      quoteNumbers.set(quoteNumbers.add(subaccount), number);
     else subaccounts.setInteger(subaccount, SUBACCOUNT.quoteNumber, number);
   }
 

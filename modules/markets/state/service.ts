@@ -31,6 +31,8 @@ export interface Trade {
   /** Written by `fill` for the event, and by `mayFill` for the listener: grains, negative for a rebate. Both start at 0. */
   buyerFee: number;
   sellerFee: number;
+  /** X132: `mayFill` raises it from 1 for a trade that takes as long as so many plain ones. */
+  weight: number;
 }
 
 /** Sends an `immediateOrCancel` order and returns the lots that it traded. In an auction it joins the others, and the result is 0. `flags`
@@ -267,10 +269,12 @@ export interface MarketsService {
   /** X76: ends the orders that a `cancelAll` has only marked. Call it first in an operation that open orders can make fail, or a stranger
    *  could defeat a cancel that is linked to it. Returns false if they stay. */
   settleCancels(subaccount: number): boolean;
+  /** X132: for `accept`. Returns whether the block still covers this work. If not, the clearing charges it to the transaction. */
+  takeFreeWork(work: number): boolean;
   /** Ends the orders of a subaccount that the caller has claimed, in one market or in ALL_MARKETS. Forced orders that wait for an
-   *  auction stay. `reason` is one of GONE_REASONS. */
+   *  auction stay. `reason` is one of GONE_REASONS. X132: beyond the block's budget they stop trading now, and end in later blocks. */
   endOrders(subaccount: number, market: number, reason: number): void;
-  /** Ends all orders of one of the caller's markets. */
+  /** Ends all orders of one of the caller's markets, within the same budget. */
   endMarketOrders(market: number, reason: number): void;
 
   free(subaccount: number, asset: number): number;
@@ -293,7 +297,7 @@ export interface MarketsService {
   holdingsOf(asset: number, range: Readonly<Record<"from" | "until" | "limit", number>>): { found: readonly HeldGrains[]; next: number };
   /** The spot markets in which this asset is bought and sold. */
   spotMarketsOf(base: number): readonly Market[];
-  /** Ends all orders of a spot market. */
+  /** Ends all orders of a spot market, like `endMarketOrders`. */
   endSpotOrders(market: number, reason: number): void;
 
   /** X120: call it in an operation that takes money out of a subaccount at its owner's wish. If the listener refuses, it aborts the operation
@@ -308,3 +312,5 @@ export interface MarketsService {
   /** Runs the 16 words of one of the venue's operations (X13) as if the venue had signed it, and returns its code. Only for the governor. */
   executeAsVenue(words: Uint32Array): number;
 }
+
+export { ORDER_END_WORK } from "../limits.ts";

@@ -107,8 +107,8 @@ export class MarketTrading {
       const buyer = sealed.items[buyerAt] as number;
       const seller = sealed.items[sellerAt] as number;
       if (step.haveOneOwner(buyer, seller)) step.drop(buyerAt < sellerAt ? buyer : seller, GONE_REASONS.sameOwner);
-      else if (needsRoom && step.tradesLeft === 0) return;
-      else if (step.trade({ buyer, seller, price: middle.price, taker: "both" }) && needsRoom) step.useRoom();
+      else if (needsRoom && step.room.tradesLeft === 0) return;
+      else if (step.trade({ buyer, seller, price: middle.price, taker: "both" }) && needsRoom) step.room.useTrades(step.weight);
       if (!step.isTaking(buyer)) buying++;
       if (!step.isTaking(seller)) selling++;
     }
@@ -149,14 +149,18 @@ export class MarketTrading {
       const resting = book.first(market, !isSell, best);
       const reason = this.#whyNoTrade(order, resting);
       if (reason !== undefined) {
+        if (!step.room.useCancels(1)) return step.drop(order, GONE_REASONS.room);
         step.cancel(resting, reason);
         continue;
       }
-      if (!isFree && (isForced ? step.room.forcedTrades : step.tradesLeft) === 0) return step.drop(order, GONE_REASONS.room);
+      if (!isFree && (isForced ? step.room.forcedTrades : step.room.tradesLeft) <= 0) return step.drop(order, GONE_REASONS.room);
       const [buyer, seller] = [isSell ? resting : order, isSell ? order : resting];
-      if (!step.trade({ buyer, seller, price: best, taker: isSell ? "sell" : "buy" })) continue;
-      if (isForced) step.room.forcedTrades--;
-      else if (!isFree) step.useRoom();
+      if (!step.trade({ buyer, seller, price: best, taker: isSell ? "sell" : "buy" })) {
+        if (step.isTaking(order) && !step.room.useCancels(step.weight)) return step.drop(order, GONE_REASONS.room);
+        continue;
+      }
+      if (isForced) step.room.forcedTrades -= step.weight;
+      else if (!isFree) step.room.useTrades(step.weight);
       isFree = false;
       step.endIfDust(resting);
     }
@@ -177,11 +181,11 @@ export class MarketTrading {
 
   /** X14, X26: returns why a fillOrKill order cannot be filled completely, or undefined if it can. */
   #whyNotFilled(order: number): number | undefined {
-    const { state, room, tradesLeft } = this.#step;
+    const { state, room } = this.#step;
     const { fillOrKillOrdersMax, fillOrKillOrdersMin } = state.limits;
     const looksMax = room.vainLooks > 0 ? fillOrKillOrdersMax : fillOrKillOrdersMin;
     const { trades, looks } = this.#tradesToFill(order, looksMax);
-    if (trades !== undefined && trades <= tradesLeft + (state.version > 1 ? 1 : 0)) {
+    if (trades !== undefined && trades <= room.tradesLeft + (state.version > 1 ? 1 : 0) && looks - trades <= room.cancelsLeft) {
       const reason = this.#step.listener.isOn ? this.#whyRefused(order) : undefined;
       if (reason !== undefined) room.vainLooks -= looks;
       return reason;

@@ -33,3 +33,14 @@ t.test("X54, X71 to X80: compareMarkets, version 2 and the upgrade to it: codes,
     t.ok(reached.has(name), `it reaches ${name}`);
   }
 });
+
+t.test("X132, X133: compareMarkets at the latest revision, where one order ends for each cause: all equals the model", async (t) => {
+  for (const [seed, versions] of [
+    [15, 1],
+    [18, 2],
+  ] as const) {
+    const { difference, ends } = compareMarkets({ modules, seed, versions, operations: 3_000 });
+    t.equal(difference, undefined, `seed ${seed}`);
+    t.ok(ends.has("room"), "orders end for want of room");
+  }
+});

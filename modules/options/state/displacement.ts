@@ -1,7 +1,17 @@
 /** X102: when few places are left, accounts that have kept little of their first 1,000 units lose theirs. */
 
 import { PORTFOLIO_UNITS_MIN } from "../../../types/options/series.ts";
-import { type Account, addCash, changePosition, discountOf, emitClosed, endOrders, equityOf } from "../../margin/state/service.ts";
+import {
+  type Account,
+  addCash,
+  changePosition,
+  closableOf,
+  discountOf,
+  emitClosed,
+  endOrders,
+  equityOf,
+  POSITION_WORK,
+} from "../../margin/state/service.ts";
 import type { Parts } from "./context.ts";
 import { endRound } from "./vaults.ts";
 
@@ -13,10 +23,13 @@ export function displacePoor(parts: Parts): void {
   store.noteActivity();
   const poor = store.accountsAt(holders).filter(isDisplaceable);
   poor.sort((left, right) => unitsOf(left) - unitsOf(right) || left.slot - right.slot);
-  let budget = limits.settledMax;
+  // It runs in a hook of margin.
+  const { work } = store.context;
+  let budget = closableOf(work.left / 2, limits.settledMax);
   for (const account of poor) {
     if (budget <= 0 || !isCrowded()) return;
     budget -= account.positions.length;
+    work.charge(POSITION_WORK * account.positions.length);
     displace(parts, account);
   }
 }

@@ -1,7 +1,16 @@
 /** X95: series that are settling lose their orders, their positions and then their markets. */
 
 import { GONE_REASONS } from "../../../types/markets/market_event.ts";
-import { changePosition, checkStep, emitClosed, holdersOf, type Position, STATUS } from "../../margin/state/service.ts";
+import {
+  changePosition,
+  checkStep,
+  closableOf,
+  emitClosed,
+  holdersOf,
+  POSITION_WORK,
+  type Position,
+  STATUS,
+} from "../../margin/state/service.ts";
 import type { Parts } from "./context.ts";
 import { forgetReports } from "./reports.ts";
 import { allSeries, expiryKeyOf, type Series } from "./series.ts";
@@ -12,7 +21,7 @@ export function settleDue(parts: Parts): void {
   store.sync();
   const due = allSeries(parts).filter(({ status }) => status === STATUS.settling);
   for (const { market } of due) store.context.markets.endMarketOrders(market, GONE_REASONS.marketClosed);
-  let budget = limits.settledMax;
+  let budget = closableOf(context.work.left, limits.settledMax);
   for (const series of Map.groupBy(due, ({ perpetual }) => perpetual).values()) {
     store.flush();
     // X92: a failure stays with one underlying.
@@ -39,7 +48,10 @@ function settle(parts: Parts, series: Series, budget: number): number {
     emitClosed(store, account, { why: "settled", market, lots: -size, price: mark, grains: 0 });
     if (account.isVault && !hasLots(account)) endRound(parts, account);
   }
+  parts.context.work.charge(POSITION_WORK * (holders.length + 1));
   if (holders.length === budget) return budget;
+  // X132: its orders may still be ending.
+  if (parts.context.changes.boundedTrading && [...series.holders].some(({ hasOrders }) => hasOrders)) return holders.length + 1;
   remove(parts, series);
   return holders.length + 1;
 }

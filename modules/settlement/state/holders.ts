@@ -44,7 +44,9 @@ export function countHolders(context: Context): void {
   const counts = tables.payouts.list({ limit: limits.payoutsMax }).entries.filter(({ value }) => !value.isCounted);
   if (counts.length === 0) return;
   for (const change of bank.changesOf(counts.map(({ key }) => key.asset))) noteChange(context, change);
-  for (const { key, value } of counts.slice(0, limits.turnsMax)) attempt(() => countPage(context, key.asset, value.next));
+  // GW9: expiring offers must not keep the first count from going on.
+  for (const [turn, { key, value }] of counts.slice(0, limits.turnsMax).entries())
+    attempt(() => countPage(context, key.asset, value.next), { cannotWait: turn === 0 });
 }
 
 /** The module keeps so much more, or below 0 less, for an owner. */

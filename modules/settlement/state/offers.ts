@@ -57,8 +57,9 @@ export function decline(context: Context, { offer }: ValuesOf<Operations["declin
 }
 
 export function expireOffers(context: Context): void {
-  const { tables, block, limits } = context;
-  for (let left = limits.expiriesMax; left > 0; left--) {
+  const { tables, block, limits, work } = context;
+  // GW9: an offer that waits for its turn is no longer firm.
+  for (let left = limits.expiriesMax; left > 0 && work.canStep; left--) {
     const [first] = tables.expiries.list({ limit: 1 }).entries;
     if (first === undefined || first.key.expiryMs > block.timeMs) return;
     giveBack(context, offerOf(context, first.key.offer) as Offer, "expired");

@@ -5,7 +5,7 @@
 # yaml-language-server: $schema=../../../../simulator/scenario/scenario.schema.json
 version: 1
 name: margin_plan_members
-seed: 2901
+seed: 2902
 validators: 5
 protocol: { commonHeightsApart: 16, joiningLead: 30, snapshotBlocks: 16, proposeDelayMs: 60 }
 members:

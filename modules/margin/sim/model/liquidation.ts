@@ -17,6 +17,7 @@ import {
   positionOf,
 } from "./amounts.ts";
 import { endTrigger, sideOf } from "./changes.ts";
+import { topUp } from "./losses.ts";
 import type { Account, Contract, Model, Pool, Position, Trigger } from "./store.ts";
 import { isOpenToTakeover, saleableOf, type Taken, takeFromFund, takeOver } from "./takeovers.ts";
 
@@ -87,6 +88,7 @@ function chooseForced(model: Model): readonly Queued[] {
   if (due.length > limits.forcedMax) model.reach("X43 accounts wait");
   for (const { account } of due.slice(0, limits.forcedMax)) {
     store.set(account, { forcedSecond: second });
+    if (model.context.changes.boundedTrading) topUp(model, account, (contract) => contract);
     const isNeeded = (): boolean => isOpenToTakeover(model, account);
     const hasSeries = amounts.rulesOf(account) !== undefined;
     askInTurn(model, lines.get(account.pool) ?? [], { hasSeries, isNeeded, ask: (taker) => takeShare(model, { taker, target: account }) });

@@ -13,9 +13,19 @@ export function moveMarks(model: Model, moves: ReadonlyMap<Contract, Move>): boo
   const { store, limits } = model;
   const dated = store.rules?.planMoves(moves);
   const next: PricesOf = (contract) => moves.get(contract) ?? dated?.moves.get(contract) ?? contract;
-  for (const account of store.traders) if (account.topUpLimit > 0n) topUp(model, account, next);
+  const { boundedTrading } = model.context.changes;
+  const isLow = (account: Account): boolean => account.topUpLimit > 0n && 4n * equityOf(account, next) < 5n * maintenanceOf(account, next);
+  const low = inTurn(model, store.traders.filter(isLow), next);
+  for (const account of boundedTrading ? low.slice(0, limits.topUpsMax) : low) topUp(model, account, next);
+  let passed = 0;
   for (let round = 0; round < limits.roundsMax; round++) {
-    for (const account of store.traders) if (equityOf(account, next) < 0n) passToFunds(model, account, next);
+    const bankrupt = store.traders.filter((account) => equityOf(account, next) < 0n);
+    for (const account of inTurn(model, bankrupt, next)) {
+      if (boundedTrading && passed >= limits.bankruptMax) return false;
+      passed += Math.max(1, account.positions.length);
+      if (boundedTrading) topUp(model, account, next);
+      if (equityOf(account, next) < 0n) passToFunds(model, account, next);
+    }
     if (round > 0) model.reach("X46 another round");
     const closed = [...moves.keys()].filter(({ fund, floor }) => atRiskOf(fund).length > 0 && equityOf(fund, next) < floor);
     for (const contract of closed) deleverageFund(model, contract, next);
@@ -28,7 +38,15 @@ export function moveMarks(model: Model, moves: ReadonlyMap<Contract, Move>): boo
   return false;
 }
 
-function topUp(model: Model, account: Account, next: PricesOf): void {
+/** X131: the lowest h first. */
+function inTurn({ context }: Model, accounts: readonly Account[], next: PricesOf): readonly Account[] {
+  if (!context.changes.boundedTrading) return accounts;
+  const rankOf = (account: Account): bigint =>
+    max(-(2n ** 20n), min(2n ** 20n, (1_024n * equityOf(account, next)) / max(1n, maintenanceOf(account, next))));
+  return accounts.toSorted((left, right) => descending(rankOf(right), rankOf(left)));
+}
+
+export function topUp(model: Model, account: Account, next: PricesOf): void {
   const { markets, emit } = model.context;
   const { id, pool, topUpLimit, topUpSource } = account;
   const [equity, maintenance] = [equityOf(account, next), maintenanceOf(account, next)];

@@ -200,7 +200,7 @@ export class ShardBooks implements Side, Pick<ShardCalls, "run" | "match" | "rel
       const slot = this.slotOf(onHub) || this.#join(onHub, rows.slice(at + MEMBER.key, at + MEMBER.key + SUBACCOUNT.keyWords));
       const [before, cancelAfter] = [subaccounts.getInteger(slot, SUBACCOUNT.cancelAfter), readInteger(rows, at + MEMBER.cancelAfter)];
       // X26: the hub may have had room to fire the switch when this shard had none.
-      if (before !== 0 && before < this.block.context.height && cancelAfter !== before) marks.endOrders(slot, WHOLE, GONE_REASONS.silence);
+      if (before !== 0 && before < this.block.context.height && cancelAfter !== before) marks.endOrMark(slot, WHOLE, GONE_REASONS.silence);
       subaccounts.setInteger(slot, SUBACCOUNT.cancelAfter, cancelAfter);
       subaccounts.setInteger(slot, SUBACCOUNT.orderUnitsMax, readInteger(rows, at + MEMBER.orderUnitsMax));
       this.#orders.forget();

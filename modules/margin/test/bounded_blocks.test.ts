@@ -1,0 +1,174 @@
+/** X131, X132: what margin and the modules on it may do in a block or a transaction from revision 1 on. A twin that starts from a snapshot
+ *  must reach the same roots. */
+
+import t from "tap";
+import { BLOCK_HOOK_WORK_MAX, gasSlot } from "../../../types/fees/work.ts";
+import { DEFAULT_GUARD_PARAMETERS } from "../../../types/guards/limits.ts";
+import { costsIn } from "../../../types/modules/costs.ts";
+import { guards } from "../../guards/api.ts";
+import { NOBODY } from "../../guards/state/context.ts";
+import { state as guardsState } from "../../guards/state/index.ts";
+import { about } from "../../guards/test/guards_world.ts";
+import { lending } from "../../lending/api.ts";
+import { MARKET_LIMITS, ORDER_END_WORK } from "../../markets/limits.ts";
+import { options } from "../../options/api.ts";
+import { OptionsWorld } from "../../options/test/options_world.ts";
+import { settlement } from "../../settlement/api.ts";
+import { margin } from "../api.ts";
+import { balanceOf } from "../sim/invariants.ts";
+import { BTC, DOLLAR, idOf, MarginWorld, type Outcome, op, order, type Plan, slotsOf, USD } from "./margin_world.ts";
+
+const times = <T>(length: number, make: (at: number) => T): T[] => Array.from({ length }, (_, at) => make(at));
+const ownersOf = ({ events }: Outcome, name: string, why?: string): unknown[] =>
+  events.filter((event) => event.name === name && event.why === why).map(({ owner }) => owner);
+const goneOf = ({ marketEvents }: Outcome): string[] => marketEvents.flatMap((event) => (event.type === "gone" ? [event.why] : []));
+
+/** Alice, bob and carol are long 1,000 dollars with 103, 101 and 102. Dave is short. */
+function openLongs(given: ConstructorParameters<typeof MarginWorld>[0]): MarginWorld {
+  const world = new MarginWorld({ revision: 1, jump: "10%", ...given });
+  world.open("alice", 103).open("bob", 101).open("carol", 102).open("dave", 10_000);
+  for (const name of ["alice", "bob", "carol"]) world.trade(name, "dave", 1_000);
+  world.must(["venue", op("giveToFund", { market: BTC, grains: 10_000 * DOLLAR })]);
+  return world;
+}
+
+function addTopUp(world: MarginWorld, name: string): void {
+  const deposit = { type: "deposit", subaccount: 1, asset: USD, grains: 500 * DOLLAR } as const;
+  world.must([name, { type: "subaccountOpen", subaccount: 1 }, deposit, op("setTopUp", { source: 1, grains: 500 * DOLLAR })]);
+}
+
+t.test("X131: bankrupt accounts pass to the fund over several blocks, the lowest h first, and the mark waits for the last", async (t) => {
+  const world = openLongs({ limits: { bankruptMax: 1 } });
+  world.second({ [BTC]: 9_600 });
+  world.addTwin();
+  const blocks = [world.second({ [BTC]: 8_800 })];
+  t.match(world.contract(), { mark: 9_600, status: "stale" });
+  blocks.push(world.run(), world.run());
+  t.same(
+    blocks.map((block) => ownersOf(block, "positionClosed", "bankrupt")),
+    [[idOf("bob")], [idOf("carol")], [idOf("alice")]],
+  );
+  t.match(world.contract(), { mark: 8_800, status: "live" });
+
+  const before = openLongs({ revision: 0, limits: { bankruptMax: 1 } });
+  before.second({ [BTC]: 9_600 });
+  t.equal(ownersOf(before.second({ [BTC]: 8_800 }), "positionClosed", "bankrupt").length, 3, "revision 0 has no limit");
+});
+
+t.test("X131, X52: an account that had no turn among the top-ups gets it before it is liquidated or bankrupt", async (t) => {
+  for (const prices of [[9_400], [9_600, 8_800]]) {
+    const world = openLongs({ limits: { topUpsMax: 1 } });
+    for (const name of ["alice", "bob", "carol"]) addTopUp(world, name);
+    const last = prices.map((price) => world.second({ [BTC]: price })).at(-1) as Outcome;
+    t.same(ownersOf(last, "toppedUp"), ["bob", "carol", "alice"].map(idOf), `at ${prices.at(-1)}`);
+    t.same([...ownersOf(last, "liquidating"), ...ownersOf(last, "positionClosed", "bankrupt")], []);
+  }
+});
+
+t.test("X132, X43: the orders of unsafe accounts beyond the block's budget are marked, and do not trade", async (t) => {
+  const world = openLongs({ marketLimits: { endsMax: 1 } });
+  for (const name of ["alice", "bob", "carol"]) world.must([name, order("sell", 100, 10_100, { mode: "postOnly" })]);
+  world.addTwin();
+  t.same(
+    goneOf(world.second({ [BTC]: 9_400 })).filter((why) => why !== "unfilled"),
+    ["money"],
+  );
+  const taken = world.run([["dave", order("buy", 300, 10_100, { mode: "immediateOrCancel" })]]);
+  t.same(goneOf(taken), ["cancelled", "cancelled", "unfilled"]);
+  t.equal(world.sizeOf("dave"), -3_000);
+});
+
+/** Alice has a bid in each of 63 options, on so many subaccounts. */
+function openPortfolios(count: number, given: ConstructorParameters<typeof OptionsWorld>[0]): { world: OptionsWorld; series: number[] } {
+  const world = new OptionsWorld({ revision: 1, ...given });
+  const series = world.list({ hasFuture: false, kinds: "calls", strikes: times(63, (at) => 12_000 + 100 * at) });
+  for (let subaccount = 0; subaccount < count; subaccount++) {
+    world.open("alice", 10_000, subaccount);
+    world.must(["alice", ...series.map((market) => order("buy", 1_000, 100, { subaccount, market, mode: "postOnly" })), [gasSlot(512)]]);
+  }
+  return { world, series };
+}
+
+t.test("X131, X44: displacing an offer is charged for the margin of all offers, whatever its result", async (t) => {
+  const { world } = openPortfolios(70, { limits: { offersMax: 70 } });
+  world.must(["alice", ...times(70, (subaccount) => op("setBackstop", { subaccount, grains: 1_000 * DOLLAR }))]);
+  world.open("carol", 5_000).addTwin();
+  const offer = (dollars: number) => op("setBackstop", { grains: dollars * DOLLAR });
+  t.equal(world.send("carol", offer(2_000)), "workExceeded");
+  t.equal(world.send("carol", offer(1_000), [gasSlot(64)]), "noRoom");
+  t.ok(world.ledger.query("work")?.transactions[0] === 70 * 17, "17 for an offer with 63 options");
+  t.equal(world.send("carol", offer(2_000), [gasSlot(64)]), "ok");
+});
+
+t.test("X132: the orders of a large account are free until the block's work for them is spent", async (t) => {
+  const { world, series } = openPortfolios(1, { marketLimits: { freeOrderWorkMax: 450 } });
+  world.open("bob", 1_000).addTwin();
+  const bids = (count: number) => times(count, () => order("buy", 1_000, 100, { market: series[0] as number, mode: "postOnly" }));
+  const plans: Plan[] = [
+    ["alice", ...bids(10)],
+    ["alice", ...bids(2)],
+    ["alice", ...bids(2), [gasSlot(2)]],
+    ["bob", ...times(20, () => order("buy", 20, 9_900))],
+  ];
+  t.same(world.run(plans).codes, ["ok", "workExceeded", "ok", "ok"]);
+  t.equal(world.send("alice", ...bids(10)), "ok", "each block begins anew");
+});
+
+t.test("X132: a trade with a large account takes more of the room for trades", async (t) => {
+  for (const revision of [0, 1]) {
+    const { world, series } = openPortfolios(0, { revision, marketLimits: { marketTradesMax: 20 } });
+    const bid = (market: number) => order("buy", 1_000, 100, { market, mode: "postOnly" });
+    const market = series[0] as number;
+    world.open("alice", 100_000).open("bob", 1_000_000);
+    world.must(["alice", ...series.map(bid), ...times(5, () => bid(market))]);
+    const { marketEvents } = world.must(["bob", order("sell", 6_000, 100, { market, mode: "immediateOrCancel" })]);
+    t.equal(marketEvents.filter(({ type }) => type === "fill").length, revision === 0 ? 6 : 3);
+  }
+});
+
+t.test("RW2, X30: the deposit of a margin account rises as the module's limit comes near", async (t) => {
+  const world = new MarginWorld({ revision: 1, accountDeposit: 1_000n, limits: { accountsMax: 64 } });
+  const balance = (): bigint => balanceOf(world.ledger, { account: idOf("alice"), asset: USD });
+  // The two funds have the first places.
+  const prices = times(62, (subaccount) => {
+    world.must(["alice", { type: "subaccountOpen", subaccount }]);
+    const before = balance();
+    world.must(["alice", op("deposit", { subaccount, asset: USD, grains: 1 })]);
+    return before - balance() - 1n;
+  });
+  t.same([prices[0], prices[29], prices[30], prices[61]], [1_000n, 1_000n, 2_000n, 65_536_000n]);
+});
+
+t.test("GW9, X123: the orders of paused subaccounts end as far as the guards' work goes, and the others in the next block", async (t) => {
+  const world = new MarginWorld({ revision: 1, later: [{ state: guardsState, parameters: DEFAULT_GUARD_PARAMETERS }] });
+  const names = ["alice", "bob"];
+  for (const name of names) {
+    world.open(name, 100_000);
+    world.must(...times(2, (): Plan => [name, ...times(1_024, () => order("buy", 20, 9_900, { mode: "postOnly" }))]));
+  }
+  world.must(...names.map((name): Plan => [name, about("pause", name, { reason: "" })]));
+  t.same(
+    times(3, () => goneOf(world.run()).length),
+    [2_048, 2_048, 0],
+  );
+});
+
+t.test("GW9: the trading modules keep to three quarters of the work of a block's hooks", async (t) => {
+  const declared = [margin, options, lending, guards, settlement].map((api) => costsIn(api).hookWork ?? Number.POSITIVE_INFINITY);
+  // The markets count orders instead: those that end before the block or in matching, and trades at 2.5 each.
+  const counted = 2 * MARKET_LIMITS.endsMax * ORDER_END_WORK + 2.5 * MARKET_LIMITS.tradesMax;
+  t.ok(declared.reduce((sum, work) => sum + work, counted) <= 0.75 * BLOCK_HOOK_WORK_MAX);
+});
+
+t.test("RW4, X69: the deposit of a protection that has ended comes back when its owner ends it again", async (t) => {
+  const parameters = { ...DEFAULT_GUARD_PARAMETERS, changeSeconds: 1 };
+  const world = new MarginWorld({ revision: 1, accountDeposit: 1_000n, later: [{ state: guardsState, parameters }] });
+  const balance = (): bigint => balanceOf(world.ledger, { account: idOf("alice"), asset: USD });
+  const protect = (key: string) => slotsOf(guards, "protect", { secondKey: key, safeAccount: key, daily: new Uint8Array() });
+  const before = balance();
+  world.must(["alice", protect(idOf("bob")), protect(NOBODY)]);
+  world.addTwin();
+  world.run([], 1_000);
+  t.ok(balance() < before);
+  t.same([world.send("alice", protect(NOBODY)), balance(), world.send("alice", protect(NOBODY))], ["ok", before, "notProtected"]);
+});

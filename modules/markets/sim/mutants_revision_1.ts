@@ -1,0 +1,54 @@
+/** Planted bugs in the budgets and fees that revision 1 gives the markets. */
+
+import type { Mutant } from "../../../simulator/mutants/mutant.ts";
+
+/** No simulated cluster has enough orders to reach a budget. */
+const TEST = "modules/markets/test/bounded_blocks.test.ts";
+
+export const BUGS_OF_REVISION_1: readonly Omit<Mutant, "class">[] = [
+  {
+    name: "settling-without-charge",
+    rule: "X132",
+    file: "modules/markets/state/cancel_marks.ts",
+    find: "this.#settledLeft -= this.#clear(subaccount);",
+    replace: "this.#clear(subaccount);",
+    what: "Marked subaccounts settle without a bound, so one block can end all orders.",
+    test: TEST,
+  },
+  {
+    name: "taker-cancels-without-bound",
+    rule: "X132",
+    file: "modules/markets/state/room.ts",
+    find: "if (this.cancelsLeft === 0) return false;",
+    replace: "",
+    what: "One taker can end all expired orders of a book.",
+    test: TEST,
+  },
+  {
+    name: "emptied-market-trades",
+    rule: "X132",
+    file: "modules/markets/state/market_runner.ts",
+    find: "if (endingReason !== 0) {",
+    replace: "if (endingReason < 0) {",
+    what: "Orders that wait to end with their market still trade.",
+    test: TEST,
+  },
+  {
+    name: "eviction-stops-at-crowded",
+    rule: "X133",
+    file: "modules/markets/state/evictions.ts",
+    find: "tooMany + Math.floor((ordersMax - ordersCrowded) / 8)",
+    replace: "tooMany",
+    what: "Whoever refills first keeps the order table full.",
+    test: TEST,
+  },
+  {
+    name: "holdings-stay-free",
+    rule: "X134",
+    file: "modules/markets/state/market_executor.ts",
+    find: " || this.#accounts.payForHoldings(used)",
+    replace: "",
+    what: "The table of holdings can be filled for the price of gas.",
+    test: TEST,
+  },
+];

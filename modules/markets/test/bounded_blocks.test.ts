@@ -1,0 +1,166 @@
+/** X132 to X134: what one block may do in the markets from revision 1 on, with budgets of a few orders. A twin that starts from a snapshot
+ *  must reach the same roots. */
+
+import t from "tap";
+import { gasSlot } from "../../../types/fees/work.ts";
+import { ALL_MARKETS } from "../../../types/markets/markets.ts";
+import { balanceOf } from "../../margin/sim/invariants.ts";
+import { BTC, COIN, DOLLAR, idOf, MarginWorld, type Outcome, op, order, type Plan, SPOT, USD } from "../../margin/sim/world.ts";
+import { FAR_MS, OptionsWorld, optionsOp } from "../../options/test/options_world.ts";
+import type { MarketLimits } from "../limits.ts";
+
+const times = <T>(length: number, make: (at: number) => T): T[] => Array.from({ length }, (_, at) => make(at));
+const sale = (fields = {}) => order("sell", 20, 10_000, { market: SPOT, mode: "postOnly", ...fields });
+const purchase = (size: number, fields = {}) => order("buy", size, 10_000, { market: SPOT, mode: "immediateOrCancel", ...fields });
+const CANCEL_ALL = { type: "cancelAll", subaccount: 0, market: ALL_MARKETS, sides: "both" } as const;
+
+/** The reasons of a block's `gone` events, and "fill" for each trade. */
+const endsOf = ({ marketEvents }: Outcome): string[] =>
+  marketEvents.flatMap((event) => (event.type === "gone" ? [event.why] : event.type === "fill" ? ["fill"] : []));
+const countOf = (outcome: Outcome, end: string): number => endsOf(outcome).filter((each) => each === end).length;
+
+function openSpot(revision: number, marketLimits: Partial<MarketLimits> = { endsMax: 4 }): MarginWorld {
+  const world = new MarginWorld({ revision, marketLimits, accountDeposit: 1_000n });
+  const deposits = [USD, COIN].map((asset) => ({ type: "deposit", subaccount: 0, asset, grains: 10 ** 12 }) as const);
+  world.must(...["alice", "bob", "carol", "dave"].map((name): Plan => [name, { type: "subaccountOpen", subaccount: 0 }, ...deposits]));
+  return world;
+}
+
+t.test("X132: a mass cancel ends what fits, marks the rest, and settles beyond the budget only for gas", async (t) => {
+  for (const revision of [0, 1]) {
+    const world = openSpot(revision);
+    const makers = ["alice", "bob", "carol"];
+    world.must(...makers.map((name): Plan => [name, ...times(20, sale)]));
+    world.addTwin();
+    const outcome = world.run(makers.map((name): Plan => [name, CANCEL_ALL, sale({ price: 10_500 })]));
+    t.same(outcome.codes, ["ok", "ok", revision === 0 ? "ok" : "cancelTooCostly"]);
+    t.equal(countOf(outcome, "cancelled"), revision === 0 ? 60 : 40);
+    t.equal(countOf(world.run(), "cancelled"), revision === 0 ? 0 : 20, "the next block ends the marked orders");
+  }
+  const world = openSpot(1);
+  world.must(...["alice", "bob", "carol"].map((name): Plan => [name, ...times(20, sale)]));
+  const paid = world.must(["alice", CANCEL_ALL], ["bob", CANCEL_ALL, sale()], ["carol", CANCEL_ALL, sale(), [gasSlot(10)]]);
+  t.equal(countOf(paid, "cancelled"), 60, "12 gas and the 64 work of a transaction pay for 20 orders");
+});
+
+t.test("X132: a taker cancels only so many expired orders, and none of the others trades", async (t) => {
+  const world = openSpot(1);
+  world.must(["alice", ...times(20, () => sale({ tillMs: world.timeMs + 100 })), sale({ price: 10_001 })]);
+  world.addTwin();
+  const take = (afterMs: number) => world.run([["bob", purchase(20, { price: 10_001 })]], afterMs);
+  // Four end before the block, four for the block's takers, and one for the order that has arrived.
+  t.same(endsOf(take(100)), [...times(9, () => "time"), "room"]);
+  t.same(endsOf(take(1)), [...times(9, () => "time"), "room"]);
+  t.same(endsOf(take(1)), ["time", "time", "fill"]);
+});
+
+t.test("X132: a fillOrKill order that would have to cancel too many orders gets nothing", async (t) => {
+  const world = openSpot(1);
+  world.must(["bob", sale()], ["alice", ...times(6, () => sale({ price: 10_001 }))], ["carol", sale({ price: 10_002 })]);
+  t.same(endsOf(world.run([["alice", purchase(40, { price: 10_002, mode: "fillOrKill" })]])), ["room"]);
+});
+
+t.test("X132: an auction without room for its cancels runs again, and expired orders never trade", async (t) => {
+  const world = openSpot(1);
+  world.must(["venue", { type: "marketSet", market: SPOT, state: "open", batchMs: 100 }]);
+  world.must(["alice", ...times(12, () => sale({ price: 9_990, tillMs: world.timeMs + 50 }))], ["carol", sale()], ["bob", purchase(20)]);
+  world.addTwin();
+  t.same(
+    endsOf(world.run([], 200)),
+    times(8, () => "time"),
+  );
+  const outcome = world.run();
+  t.same(endsOf(outcome), [...times(4, () => "time"), "fill"]);
+  t.match(outcome.marketEvents.at(-1), { price: 10_000 });
+});
+
+t.test("X132: subaccounts without orders count among the expiries of a block", async (t) => {
+  const world = openSpot(1, { endsMax: 2 });
+  const names = ["alice", "bob", "carol"];
+  const height = world.ledger.height + 1;
+  world.must(...names.map((name): Plan => [name, { type: "cancelAfter", subaccount: 0, height }]), ["carol", sale()]);
+  t.same([endsOf(world.run()), endsOf(world.run())], [[], ["silence"]]);
+});
+
+t.test("X132: a contract with many orders is settled over several blocks", async (t) => {
+  const world = new MarginWorld({ revision: 1, marketLimits: { endsMax: 4 } });
+  world.open("alice", 1_000).open("bob", 1_000).trade("alice", "bob", 100);
+  world.must(["alice", ...times(10, () => order("buy", 20, 9_900))], ["venue", { type: "marketSet", market: BTC, state: "open" }]);
+  world.must(["venue", { type: "marketSet", market: BTC, state: "cancelsOnly" }, op("settleContract", { market: BTC })]);
+  world.addTwin();
+  const blocks = times(3, () => world.run());
+  t.same(
+    blocks.map((block) => countOf(block, "marketClosed")),
+    [4, 4, 2],
+  );
+  t.same(
+    blocks.map(({ events }) => events.some(({ name }) => name === "contractSettled")),
+    [false, false, true],
+  );
+});
+
+t.test("X132: a series whose orders wait to end does not trade, and is removed after the last one", async (t) => {
+  const world = new OptionsWorld({ revision: 1, marketLimits: { endsMax: 2 } });
+  const [market = 0] = world.list({ strikes: [] });
+  world.open("alice", 5_000).open("bob", 5_000).tradeIn(market, ["alice", "bob"], 100);
+  world.must(["alice", ...times(5, () => order("sell", 20, 10_010, { market }))]);
+  const closing = world.must(
+    ["bob", order("buy", 20, 10_010, { market })],
+    ["venue", optionsOp("settleExpiry", { perpetual: BTC, expiryMs: FAR_MS })],
+  );
+  t.same(endsOf(closing), ["marketClosed"]);
+  world.addTwin();
+  t.same(
+    times(4, () => [countOf(world.run(), "marketClosed"), world.series(market) !== undefined]),
+    [
+      [2, true],
+      [2, true],
+      [1, false],
+      [0, false],
+    ],
+  );
+});
+
+t.test("X133: orders that are spread over many series leave room for others", async (t) => {
+  for (const revision of [0, 1]) {
+    const world = new OptionsWorld({ revision, marketLimits: { ordersMax: 256, ordersCrowded: 224 } });
+    const series = world.list({ hasFuture: false, kinds: "calls", strikes: times(16, (at) => 15_000 + 100 * at) });
+    world.open("bob", 100_000).open("carol", 100_000);
+    const sales = (count: number): Plan => [
+      "bob",
+      ...times(count, (at) => order("sell", 100, 1_000, { market: series[at % 16] as number, mode: "postOnly" })),
+    ];
+    world.must(sales(256));
+    world.addTwin();
+    const codes = times(3, () => world.run([sales(32), ["carol", order("buy", 100, 9_990)]]).codes[1]);
+    t.same(
+      codes,
+      times(3, () => (revision === 0 ? "noRoom" : "ok")),
+    );
+  }
+});
+
+t.test("X134: beyond the free holdings a new one costs its sender a fee, and cancelAll adds none", async (t) => {
+  for (const revision of [0, 1]) {
+    const world = openSpot(revision, { freeHoldingsMax: 9 });
+    const balance = (): bigint => balanceOf(world.ledger, { account: idOf("alice"), asset: USD });
+    const holdings = () => world.ledger.query("tableSizes").find(({ table }) => table === "holdings")?.count ?? 0;
+    const effectOf = (operation: Plan[1]): [bigint, number] => {
+      const [money, rows] = [balance(), holdings()];
+      world.must(["alice", operation]);
+      return [money - balance(), holdings() - rows];
+    };
+    world.must(["alice", { type: "subaccountOpen", subaccount: 1 }]);
+    const fee = revision === 0 ? 0n : 1_000n;
+    const deposit = { type: "deposit", subaccount: 1, asset: COIN, grains: DOLLAR } as const;
+    t.same(
+      [effectOf(deposit), effectOf(deposit)],
+      [
+        [fee, 1],
+        [0n, 0],
+      ],
+    );
+    t.same(effectOf(sale({ subaccount: 1 })), [fee, 1], "an order opens the holding that it will be paid into");
+    t.same(effectOf({ ...CANCEL_ALL, market: SPOT, number: 5 }), [0n, 1 - revision]);
+  }
+});

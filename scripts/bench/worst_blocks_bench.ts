@@ -1,0 +1,171 @@
+/** The slowest blocks that traders can cause, in CPU time without signatures and parsing. It measures the work that waits for later blocks,
+ *  and the passes that cannot wait (modules/margin/SPEC.md, X131). At capacity, `count` is 1,000,000.
+ *  Run: node scripts/bench/worst_blocks_bench.ts [count] [revision] [case …] */
+
+import { BTC, COIN, DOLLAR, MarginWorld, op, order, type Plan, SPOT, START_PRICE, USD } from "../../modules/margin/sim/world.ts";
+import { OptionsWorld } from "../../modules/options/test/options_world.ts";
+import { encodeMarketOperation } from "../../types/markets/market_operation.ts";
+import { ALL_MARKETS } from "../../types/markets/markets.ts";
+import { LATEST_REVISION } from "../../types/revisions.ts";
+import { loadHasher } from "./ledger_bench.ts";
+
+interface Setting {
+  readonly count: number;
+  readonly revision: number;
+  readonly hasher: Awaited<ReturnType<typeof loadHasher>>;
+}
+
+/** By what happens in it, the milliseconds of a block. */
+type Figures = Record<string, number>;
+
+const SUBACCOUNT_ORDERS = 2_000;
+const range = (length: number): number[] => Array.from({ length }, (_, index) => index);
+const chunksOf = <T>(items: readonly T[], size: number): T[][] =>
+  range(Math.ceil(items.length / size)).map((chunk) => items.slice(chunk * size, (chunk + 1) * size));
+
+function blockMs(world: MarginWorld, plans: readonly Plan[] = [], afterMs = 1): number {
+  const block = world.block(plans, afterMs);
+  const start = process.cpuUsage();
+  const { moduleFailures = [] } = world.ledger.execute(block);
+  const { user, system } = process.cpuUsage(start);
+  if (moduleFailures.length > 0) throw new Error(`a handler failed: ${moduleFailures[0]?.message}`);
+  return Math.round((user + system) / 1_000);
+}
+
+const nextSecondMs = (world: MarginWorld): number => blockMs(world, [], 1_000 - (world.timeMs % 1_000));
+
+/** For the set-up, which reads no events. */
+function execute(world: MarginWorld, plans: readonly Plan[]): void {
+  const { receipts } = world.ledger.execute(world.block(plans, 0));
+  if (receipts.some(({ operationCodes }) => operationCodes.some((code) => code !== 0))) throw new Error("the set-up fails");
+}
+
+/** Alice has `count` spot orders to sell. Returns her subaccounts. */
+function fillBook(world: MarginWorld, count: number, tillMs = 0): number[] {
+  const subaccounts = range(Math.floor(count / SUBACCOUNT_ORDERS));
+  for (const subaccount of subaccounts) {
+    const sales = range(SUBACCOUNT_ORDERS).map((at) =>
+      order("sell", 20, START_PRICE + (at % 500), { market: SPOT, subaccount, tillMs, mode: "postOnly" }),
+    );
+    execute(world, [
+      ["alice", { type: "subaccountOpen", subaccount }, { type: "deposit", subaccount, asset: COIN, grains: 10 ** 10 }],
+      ...chunksOf(sales, 1_000).map((chunk): Plan => ["alice", ...chunk]),
+    ]);
+  }
+  return subaccounts;
+}
+
+const spotWorld = ({ revision, hasher }: Setting): MarginWorld =>
+  new MarginWorld({ revision, hasher, isAudited: false, marketLimits: { ordersCrowded: 2 ** 20 - 1 } });
+
+function openBuyer(world: MarginWorld): void {
+  world.must(["bob", { type: "subaccountOpen", subaccount: 0 }, { type: "deposit", subaccount: 0, asset: USD, grains: 10 ** 15 }]);
+}
+
+/** X76: each subaccount cancels all, and then places an order, which needs the marked ones to end. */
+function massCancel(setting: Setting): Figures {
+  const world = spotWorld(setting);
+  const plans = fillBook(world, setting.count).map(
+    (subaccount): Plan => [
+      "alice",
+      { type: "cancelAll", subaccount, market: ALL_MARKETS, sides: "both" },
+      order("sell", 20, START_PRICE, { market: SPOT, subaccount, mode: "postOnly" }),
+    ],
+  );
+  return { "cancel and place": blockMs(world, plans), "the next block": blockMs(world) };
+}
+
+/** X26: all orders expire at once, and a taker meets them. */
+function expiredBook(setting: Setting): Figures {
+  const world = spotWorld(setting);
+  fillBook(world, setting.count, world.timeMs + 500);
+  openBuyer(world);
+  return { "a taker meets expired orders": blockMs(world, [["bob", order("buy", 100, 10_900, { market: SPOT })]], 500) };
+}
+
+/** X71: all orders of the book would trade. */
+function auction(setting: Setting): Figures {
+  const world = spotWorld(setting);
+  fillBook(world, setting.count);
+  openBuyer(world);
+  world.must(["venue", { type: "marketSet", market: SPOT, state: "open", batchMs: 100 }]);
+  return { "price and trades": blockMs(world, [["bob", order("buy", 20 * setting.count, 10_900, { market: SPOT })]], 200) };
+}
+
+/** X45, X46: half of the accounts are long at a leverage of 10, and the price falls by a fifth. The fund is empty. */
+function bankruptcies({ count, revision, hasher }: Setting): Figures {
+  const traders = range(2 * Math.floor(count / 200)).map((index) => `trader ${index}`);
+  const world = new MarginWorld({
+    revision,
+    hasher,
+    traders,
+    isAudited: false,
+    jump: "25%",
+    terms: { initialPpm: 250_000, capUnits: 2 ** 29 },
+  });
+  const planOf = (name: string, at: number): Plan => [
+    name,
+    ...range(100).flatMap((subaccount) => [
+      { type: "subaccountOpen", subaccount } as const,
+      op("deposit", { subaccount, asset: USD, grains: 25 * DOLLAR }),
+      order(at % 2 === 0 ? "buy" : "sell", 100, START_PRICE, { subaccount, mode: at % 2 === 0 ? "limit" : "postOnly" }),
+    ]),
+  ];
+  for (const names of chunksOf(traders, 8)) execute(world, names.map(planOf));
+  world.report({ [BTC]: 7_900 });
+  const figures: Figures = { "all longs below maintenance margin": nextSecondMs(world) };
+  world.report({ [BTC]: 7_000 });
+  const blocks = [nextSecondMs(world)];
+  while (world.contract().mark !== 7_000) {
+    blocks.push(blockMs(world, world.reports()));
+    if (blocks.length > count) throw new Error("the mark does not move");
+  }
+  const last = blocks.pop() as number;
+  if (blocks.length === 0) return { ...figures, "all longs bankrupt, and deleveraging": last };
+  return { ...figures, [`slowest of ${blocks.length} blocks of bankruptcies`]: Math.max(...blocks), deleveraging: last };
+}
+
+/** X41, X96: a 128th as many accounts have a position in each of 64 options. */
+function portfolios({ count, revision, hasher }: Setting): Figures {
+  const world = new OptionsWorld({ revision, hasher, isAudited: false });
+  const series = world.list({ hasFuture: false, kinds: "calls", strikes: range(64).map((at) => 9_000 + 20 * at) });
+  const marks = series.map((market) => world.series(market).mark);
+  const subaccounts = range(Math.floor(count / 256));
+  const ordersOf = (side: "buy" | "sell", subaccount: number) =>
+    series.map((market, at) => order(side, 120, marks[at] as number, { market, subaccount, mode: side === "buy" ? "limit" : "postOnly" }));
+  const tradeOf = (subaccount: number): Plan[] => [
+    ["alice", ...ordersOf("buy", subaccount)],
+    ["bob", ...ordersOf("sell", subaccount)],
+  ];
+  world.must(["venue", op("setTerms", { market: BTC, initialPpm: 100_000, capUnits: 2 ** 29, takerPpm: 0, makerPpm: 0, rebatePpm: 0 })]);
+  for (const subaccount of subaccounts) {
+    const opening = [{ type: "subaccountOpen", subaccount } as const, op("deposit", { subaccount, asset: USD, grains: 10 ** 5 * DOLLAR })];
+    execute(world, [["alice", ...opening], ["bob", ...opening], ...tradeOf(subaccount)]);
+  }
+  const some = subaccounts.slice(0, 32);
+  const perSlotUs = (plans: readonly Plan[]): number =>
+    Math.round((1_000 * blockMs(world, plans)) / plans.reduce((sum, plan) => sum + plan.length - 1, 0));
+  const traded = perSlotUs(some.flatMap(tradeOf));
+  const resting = some.map((subaccount) => order("buy", 200, 900, { market: series[0] as number, subaccount, mode: "postOnly" }));
+  world.must(["alice", ...resting]);
+  const undone = resting.map(({ subaccount, market, id }): Plan => {
+    const cancel = { ...encodeMarketOperation({ type: "cancel", subaccount, market, id, openSize: 0 }), flags: 1 };
+    return ["alice", ...range(128).flatMap(() => [[cancel], { type: "cancel", subaccount, market, id: 0, openSize: 0 } as const])];
+  });
+  const rolledBack = perSlotUs(undone);
+  world.report({ [BTC]: START_PRICE + 10 });
+  return {
+    "new marks": nextSecondMs(world),
+    "µs for an order that trades": traded,
+    "µs for a slot of cancels that are rolled back": rolledBack,
+  };
+}
+
+const CASES = { massCancel, expiredBook, auction, bankruptcies, portfolios };
+
+if (import.meta.main) {
+  const [count = "100000", revision = `${LATEST_REVISION}`, ...names] = process.argv.slice(2);
+  const setting = { count: Number(count), revision: Number(revision), hasher: await loadHasher() };
+  for (const [name, measure] of Object.entries(CASES))
+    if (names.length === 0 || names.includes(name)) process.stdout.write(`${name}: ${JSON.stringify(measure(setting))}\n`);
+}
