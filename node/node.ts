@@ -114,9 +114,8 @@ async function assemble(config: NodeConfig, options: MachineOptions, cleanups: C
   void machine.shardWorkers?.died.then(shutdown.end);
   const inputs = createInputQueue({ ...INPUT_QUEUE_LIMITS, isFollower: !identity.isValidator });
   void machine.proofVerifiers.failed.then(shutdown.end);
-  const resumeExecution = (): void => void inputs.submit({ type: "proofsVerified" });
-  machine.proofVerifiers.onVerdict(resumeExecution);
-  machine.application.gate.follow({ onLoaded: resumeExecution, onFailure: shutdown.end });
+  machine.proofVerifiers.onVerdict(() => inputs.submit({ type: "proofsVerified" }));
+  machine.application.gate.follow({ onLoaded: () => inputs.submit({ type: "proofsVerified" }), onFailure: shutdown.end });
   const { openNetwork, wrapPerform, distances = HEIGHT_DISTANCES } = options;
   const history = startNodeHistory({ config, machine, log });
   cleanups.push({ name: "history", run: async () => history.indexer?.stop() });

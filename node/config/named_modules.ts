@@ -8,17 +8,21 @@ import { isRecord } from "../../types/modules/declaration_check.ts";
 import { PLAN_MODULES_MAX } from "../../types/modules/limits.ts";
 import type { PlannedModule } from "../../types/modules/upgrade_plan.ts";
 import { meantHint } from "../../types/near.ts";
-import type { CommandsEntry, ModuleCommands } from "../cli/commands.ts";
 
-export type PlannableEntry = CommandsEntry & { readonly api: ModuleApi };
-
-/** What a plan needs of one entry of the module list. */
-export interface PlannableModule extends Pick<ModuleCommands, "planParameters" | "planDraft" | "planDefaults"> {
-  readonly api: ModuleApi;
+/** The part of a module's commands that reading a plan needs. */
+interface PlanEncoding {
+  readonly planParameters?: ((json: unknown) => Uint8Array | Mistakes) | undefined;
 }
 
-export const plannableOf = (entries: readonly PlannableEntry[]): Promise<readonly PlannableModule[]> =>
-  Promise.all(entries.map(async ({ api, commands }) => ({ ...(await commands?.())?.commands, api })));
+export interface PlannableEntry<Commands = PlanEncoding> {
+  readonly api: ModuleApi;
+  readonly commands?: () => Promise<{ readonly commands: Commands }>;
+}
+
+export type PlannableModule<Commands = PlanEncoding> = Partial<Commands> & { readonly api: ModuleApi };
+
+export const plannableOf = <Commands>(entries: readonly PlannableEntry<Commands>[]): Promise<readonly PlannableModule<Commands>[]> =>
+  Promise.all(entries.map(async ({ api, commands }) => ({ ...((await commands?.())?.commands as Partial<Commands>), api })));
 
 export function namedModulesSchemaOf(modules: readonly PlannableModule[]) {
   const listError = `must be a list of at most ${PLAN_MODULES_MAX} modules, each { "name", "version", "parameters" }; [] cancels a pending plan`;

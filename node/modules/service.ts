@@ -10,7 +10,6 @@ import type { ChainId, Height } from "../../types/ids.ts";
 import type { FastChoice } from "../../types/rpc/values.ts";
 import type { BlsSuite } from "../../types/suites.ts";
 import type { Logger } from "../operator/logger.ts";
-import type { ModuleLoader } from "./loader.ts";
 
 /** The ledger after the last executed block, without the methods that change it. */
 export type LedgerReader = Omit<Ledger, "execute" | "restore" | "snapshot">;
@@ -28,7 +27,7 @@ export interface ServiceContext {
   readonly chainId: ChainId;
   readonly ledger: LedgerReader;
   /** NM10: left out where all modules are loaded. */
-  readonly loadModules?: ModuleLoader["load"] | undefined;
+  readonly loadModules?: ((modules: readonly { readonly id: number }[]) => Promise<void>) | undefined;
   /** Undefined until a header names a state that this process has executed. FF14: pass the input of a route with the parameter `fast`;
    *  without it, this is the newest state under a commit certificate. */
   readonly certified: (choice?: FastChoice) => CertifiedState | undefined;

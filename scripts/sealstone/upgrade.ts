@@ -8,7 +8,7 @@ import { chainIdOf, sha256 } from "../../crypto/hashes.ts";
 import { withAllVersions } from "../../ledger/upgrades/known_modules.ts";
 import { MODULES } from "../../modules/index.ts";
 import { clientOf, executed, printable } from "../../node/cli/client.ts";
-import type { Ending } from "../../node/cli/commands.ts";
+import type { Ending, ModuleCommands } from "../../node/cli/commands.ts";
 import { answered, baseUrlOf, type NodeChoice, nodeOption, REQUEST_DEADLINE_MS } from "../../node/cli/node_option.ts";
 import { warn } from "../../node/cli/outcome.ts";
 import { fromOption, readSigner } from "../../node/cli/testnet_account.ts";
@@ -259,6 +259,6 @@ function warnOfMissing({ height, modules }: NonNullable<ModulesResponse["plan"]>
   }
 }
 
-async function plannableModules({ application }: PlanOptions): Promise<readonly PlannableModule[]> {
-  return plannableOf(await withApplication(MODULES, application));
+async function plannableModules({ application }: PlanOptions): Promise<readonly PlannableModule<ModuleCommands>[]> {
+  return plannableOf<ModuleCommands>(await withApplication(MODULES, application));
 }

@@ -1,6 +1,6 @@
 /** `sealstone upgrade plan`: drafts the plan that takes modules to their latest versions, from what a node says about its chain. */
 
-import type { PlanTerms } from "../../node/cli/commands.ts";
+import type { ModuleCommands, PlanTerms } from "../../node/cli/commands.ts";
 import { answered, type NodeChoice, rpcOf } from "../../node/cli/node_option.ts";
 import { usageFailure } from "../../node/command/failure.ts";
 import type { PlannableModule } from "../../node/config/named_modules.ts";
@@ -14,7 +14,7 @@ import type { ModulesResponse } from "../../types/rpc/module_routes.ts";
 export interface DraftRequest {
   readonly names: readonly string[];
   readonly height: number;
-  readonly modules: readonly PlannableModule[];
+  readonly modules: readonly PlannableModule<ModuleCommands>[];
   readonly list: ModulesResponse;
   readonly choice: NodeChoice;
 }
@@ -24,7 +24,7 @@ export interface DraftRequest {
 export async function draftPlan({ names, height, modules, list, choice }: DraftRequest) {
   const running = [...list.modules, ...list.configured];
   const versionOf = (name: string): number => running.find((each) => each.name === name)?.version ?? 0;
-  const chosen = new Map<string, PlannableModule>();
+  const chosen = new Map<string, PlannableModule<ModuleCommands>>();
   function choose(name: string): void {
     const module = modules.findLast(({ api }) => api.name === name);
     const known = [...new Set(modules.map(({ api }) => api.name))];
