@@ -38,6 +38,22 @@ export const CHANGES = {
     without:
       "Rent can evict the accounts of the venue's keys, its guardian, second keys and safe accounts, which delays them in an emergency.",
   },
+  boundedRollupState: {
+    revision: 1,
+    without: "Free calls can grow the state of a new rollup until its verifiers run out of memory.",
+  },
+  admittedDeployers: {
+    revision: 1,
+    without: "Anybody can use up the numbers of rollups, and on a chain that is open to programs all places for code.",
+  },
+  pricedBridgeQueues: {
+    revision: 1,
+    without: "One account can close a bridge for a few dollars, with calls that only declare gas or with refunds that nobody can collect.",
+  },
+  pricedBlobSpace: {
+    revision: 1,
+    without: "A few dozen dollars fill the validators' space for blobs for a day.",
+  },
   keylessFundsReturn: {
     revision: 1,
     without: "A program's money can stay on another shard for ever, and a program cannot collect a dividend that it is owed.",

@@ -257,6 +257,6 @@ function genesisOf(modules: readonly PlannedModule[]): Genesis {
     validators: [validator],
     assets: [{ asset: FEE_ASSET, decimals: 0, issuer: toHex(seedOf("issuer")) }],
     balances: Array.from({ length: ACCOUNTS_MAX }, (_, index) => ({ account: accountAt(index), asset: FEE_ASSET, amount: BALANCE })),
-    plan: { name: "genesis", sequence: 0, height: 0, modules },
+    plan: { name: "genesis", sequence: 0, height: 0, modules: modules.toSorted((left, right) => left.id - right.id) },
   };
 }

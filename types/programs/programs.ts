@@ -33,6 +33,8 @@ export const programs = defineModule({
   id: 19,
   name: "programs",
   version: 1,
+  gas: { upload: 128, install: 256, create: 48, call: 32 },
+  hookWork: 16_384,
   hasCache: true,
   /** `deployers` is what `encodeDeployers` returns; with `isOpen` anybody may deploy. Deposits are in the fee asset: `deposit` for each
    *  code and each program and `byteDeposit` for each byte of code, both for good, and `cellDeposit` while a cell exists. */
@@ -68,9 +70,10 @@ export const programs = defineModule({
     sequence: { key: {}, value: { number: t.u32 }, depth: 4 },
   },
   rows: {
+    // RW7: the last places of these two are for the plan's `deployers`.
     uploads: { stake: 1 },
-    chunks: { follows: "uploads" },
-    codes: { stake: 1 },
+    chunks: { follows: "uploads", max: (limits.UPLOADS_MAX + limits.CODES_MAX) * (limits.CODE_BYTES_MAX / limits.CHUNK_BYTES) },
+    codes: { stake: 1, max: limits.CODES_MAX },
     instances: { stake: 1 },
     cells: { stake: 0.01 },
     timers: { follows: "instances" },

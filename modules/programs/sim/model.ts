@@ -6,6 +6,7 @@ import { createHash } from "node:crypto";
 import type { HostingAccess } from "../../../ledger/modules/hosting.ts";
 import { decoded, implement, type ModuleContext, type ModuleState, type ValuesOf } from "../../../ledger/modules/interface.ts";
 import type { AccountId } from "../../../types/ids.ts";
+import { MODULE_CODES } from "../../../types/modules/result_codes.ts";
 import { FEE_ACCOUNT, OPERATION_KINDS } from "../../../types/transactions/transaction.ts";
 import { programs } from "../api.ts";
 import { type Host, type Outcome, type Prepared, prepare, run, trap } from "../vm/index.ts";
@@ -56,9 +57,11 @@ class Model {
     return this.lacking("calls") + fuel > 1e8 ? "bucketEmpty" : undefined;
   }
 
-  isStranger(): boolean {
-    const { parameters, sender } = this.#context;
-    return !parameters.isOpen && hexOf(parameters.deployers).match(/.{64}/g)?.includes(sender.id) !== true;
+  /** VM15: `isReserved` if the sender would take one of the last places of a table. */
+  isStranger({ account = this.#context.sender.id, isReserved = false } = {}): boolean {
+    const { parameters, changes } = this.#context;
+    const isOpen = parameters.isOpen && !(isReserved && changes.admittedDeployers);
+    return !isOpen && hexOf(parameters.deployers).match(/.{64}/g)?.includes(account) !== true;
   }
 
   bytesOf(number: number): Uint8Array {
@@ -76,8 +79,8 @@ class Model {
   upload(offset: number, bytes: Uint8Array): Result {
     const { tables, bank, sender, parameters } = this.#context;
     const [key, isEmpty] = [{ owner: sender.id }, offset + bytes.length === 0];
-    if (!isEmpty && this.isStranger()) return "notDeployer";
     let upload = tables.uploads.get(key);
+    if (!isEmpty && this.isStranger({ isReserved: upload === undefined && tables.uploads.count >= 4_031 })) return "notDeployer";
     if (offset === 0) {
       for (let index = 0; upload !== undefined && index < 64; index++) tables.chunks.delete({ number: upload.number, index });
       bank.pay({ to: sender.id, amount: upload?.deposit ?? 0n });
@@ -151,11 +154,12 @@ class Model {
     for (const { key, value } of due.toSorted((left, right) => left.value.timerMs - right.value.timerMs)) {
       const [{ program }, atMs] = [key, value.timerMs];
       const fuel = tables.timers.get({ atMs, program })?.fuel ?? 0;
-      if (this.lacking("timers") + fuel > 2e7) return;
+      if (this.lacking("timers") + fuel > 2e7 || !this.#context.work.canStep) return;
       this.#setTimer(program, 0, 0);
       const before = this.drawn.timers;
       const call = { program, method: "onTimer", input: new Uint8Array(0), fuel, asset: 0, amount: 0n, depositMax: 0n };
       const isOk = attempt(() => this.#run(this.prepared(value.code) as Prepared, call, undefined).result === "ok");
+      this.#context.work.charge(64);
       emit.timerRan({ program, dueMs: atMs, fuelUsed: this.drawn.timers - before, isOk });
     }
   }
@@ -264,7 +268,9 @@ const handlers = implement(programs, (context: Context) => {
     operations: {
       upload: decoded(context, "upload", ({ offset, bytes }) => model.upload(offset, bytes)),
       install: decoded(context, "install", ({ gasPriceMax, hash }) =>
-        model.isStranger() ? "notDeployer" : (model.whyNoFuel(gasPriceMax, 5e7, 5e7) ?? model.install(hash)),
+        model.isStranger({ isReserved: tables.codes.count >= 192 })
+          ? "notDeployer"
+          : (model.whyNoFuel(gasPriceMax, 5e7, 5e7) ?? model.install(hash)),
       ),
       create: decoded(context, "create", (input) =>
         model.isStranger() ? "notDeployer" : (model.whyNoFuel(input.gasPriceMax, input.fuel) ?? model.create(input)),
@@ -275,7 +281,11 @@ const handlers = implement(programs, (context: Context) => {
     queries: { status: none, code: none, methods: none, inspect: none, view: none, viewCreation: none },
     funds: { liabilities: () => undefined },
     callbacks: { pins, hubPins: pins },
-    service: { hasCode: (hash: string) => tables.codes.has({ hash }), codeOf: (hash: string) => model.prepared(hash) },
+    service: {
+      hasCode: (hash: string) => tables.codes.has({ hash }),
+      codeOf: (hash: string) => model.prepared(hash),
+      requireDeployer: (account: AccountId) => model.isStranger({ account }) && context.hosting.abort(MODULE_CODES.vetoed),
+    },
     activate: () => void bank.open({ asset: bank.feeAsset }),
     beforeTransactions: () => model.runTimers(),
     endBlock() {

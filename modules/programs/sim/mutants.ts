@@ -8,6 +8,16 @@ const [RUNNER, HOST, INDEX] = ["runner", "host", "index"].map((name) => `modules
 
 export const MUTANTS: readonly Mutant[] = [
   {
+    class: "programs",
+    test: "modules/programs/test/limits.test.ts",
+    name: "timers-ignore-hook-work",
+    rule: "VM16",
+    file: RUNNER,
+    find: " && work.canStep",
+    replace: "",
+    what: "A timer that the hooks have no work for is removed without having run.",
+  },
+  {
     ...SIMULATED,
     name: "failed-call-keeps-timer",
     rule: "VM7",

@@ -11,6 +11,9 @@ import type { Context, ErrorName, Input } from "./context.ts";
 
 type Stored = { readonly number: number; readonly size: number };
 
+/** VM16: for each chunk that is written, deleted or hashed. */
+const CHUNK_WORK = { put: 32, delete: 12, hash: 24 } as const;
+
 /** Every upgrade plan builds the handlers anew, and should not compile all code again. No result depends on this. */
 const recent = createBoundedMap<string, Prepared>(2 * CODES_MAX);
 
@@ -54,6 +57,7 @@ export class Codes {
     const deposit = (offset === 0 ? parameters.deposit : 0n) + BigInt(bytes.length) * parameters.byteDeposit;
     if (deposit >= 2n ** 128n) return "depositAbove";
     bank.take({ amount: deposit });
+    this.#charge("put", bytes.length);
     for (const index of indexesOf(bytes.length)) {
       const chunk = bytes.subarray(index * CHUNK_BYTES, (index + 1) * CHUNK_BYTES);
       tables.chunks.put({ number: upload.number, index: offset / CHUNK_BYTES + index }, { bytes: chunk });
@@ -69,6 +73,7 @@ export class Codes {
     if (tables.codes.has({ hash })) return "codeExists";
     if (tables.codes.count >= CODES_MAX) return "tooManyCodes";
     const upload = tables.uploads.get({ owner });
+    this.#charge("hash", upload?.size ?? 0);
     const bytes = upload && this.bytesOf(upload);
     if (upload === undefined || bytes === undefined || codeHashOf(bytes) !== hash) return "wrongHash";
     beforeCompiling();
@@ -92,9 +97,14 @@ export class Codes {
     const { tables, bank } = this.#context;
     const upload = tables.uploads.get({ owner });
     if (upload === undefined) return;
+    this.#charge("delete", upload.size);
     for (const index of indexesOf(upload.size)) tables.chunks.delete({ number: upload.number, index });
     tables.uploads.delete({ owner });
     bank.pay({ to: owner, amount: upload.deposit });
+  }
+
+  #charge(action: keyof typeof CHUNK_WORK, size: number): void {
+    this.#context.work.charge(CHUNK_WORK[action] * Math.ceil(size / CHUNK_BYTES));
   }
 
   #nextNumber(): number {

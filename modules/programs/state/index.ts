@@ -4,7 +4,8 @@ import { decoded, type Handlers, implement, type ModuleState } from "../../../le
 import type { Pins } from "../../../ledger/modules/kernel_access.ts";
 import { assert } from "../../../types/assert.ts";
 import type { AccountId } from "../../../types/ids.ts";
-import { FUEL_MAX, gasOfFuel, INSTALL_FUEL } from "../../../types/programs/limits.ts";
+import { MODULE_CODES } from "../../../types/modules/result_codes.ts";
+import { CODES_MAX, FUEL_MAX, gasOfFuel, INSTALL_FUEL, RESERVED_PLACES, UPLOADS_MAX } from "../../../types/programs/limits.ts";
 import { decodeDeployers } from "../../../types/programs/programs.ts";
 import { t } from "../../../types/schema/index.ts";
 import { describeCode } from "../../../types/transactions/result_codes.ts";
@@ -50,7 +51,13 @@ function createHandlers(context: Context): Handlers<typeof programs> {
     queries: queriesOf(parts),
     // SH15: a program could not cancel an order on another shard.
     callbacks: { pins, hubPins: pins },
-    service: { hasCode, codeOf: (hash) => (hasCode(hash) ? codes.get(hash) : undefined) } satisfies ProgramService,
+    service: {
+      hasCode,
+      codeOf: (hash) => (hasCode(hash) ? codes.get(hash) : undefined),
+      requireDeployer(account) {
+        if (!parameters.isOpen && !deployers.includes(account)) context.hosting.abort(MODULE_CODES.vetoed);
+      },
+    } satisfies ProgramService,
     activate: () => void bank.open({ asset: bank.feeAsset }),
     rebuild() {
       checkStackRoom();
@@ -63,6 +70,10 @@ function createHandlers(context: Context): Handlers<typeof programs> {
 }
 
 const mayDeploy = ({ context, deployers }: Parts): boolean => context.parameters.isOpen || deployers.includes(context.sender.id);
+
+/** VM15: whether the sender may take one of the places that are left in a table. */
+const mayTake = ({ context, deployers }: Parts, left: number): boolean =>
+  !context.changes.admittedDeployers || left > RESERVED_PLACES || deployers.includes(context.sender.id);
 
 /** Why an operation's fuel is not charged, and the operation does not run. In one block, what is refused once stays refused. */
 function findFuelError({ context, buckets }: Parts, { gasPriceMax, fuel }: Prepaid, fuelMax: number): ErrorName | undefined {
@@ -85,6 +96,7 @@ function prepaidOf(parts: Parts): NonNullable<Handlers<typeof programs>["prepaid
 
 function operationsOf(parts: Parts): Handlers<typeof programs>["operations"] {
   const { context, buckets, codes, runner } = parts;
+  const { tables, sender } = context;
 
   /** The fuel is drawn also if the kernel aborts the handler. */
   function metered(input: Prepaid, body: (report: Report) => Result): Result {
@@ -102,10 +114,11 @@ function operationsOf(parts: Parts): Handlers<typeof programs>["operations"] {
     upload: decoded(context, "upload", (piece) => {
       // An account that a plan has removed from the list can still take its deposit back.
       const isRefund = piece.offset === 0 && piece.bytes.length === 0;
-      return isRefund || mayDeploy(parts) ? codes.upload(piece) : "notDeployer";
+      const hasPlace = mayTake(parts, UPLOADS_MAX - tables.uploads.count) || tables.uploads.has({ owner: sender.id });
+      return isRefund || (mayDeploy(parts) && hasPlace) ? codes.upload(piece) : "notDeployer";
     }),
     install: decoded(context, "install", ({ gasPriceMax, hash }) => {
-      if (!mayDeploy(parts)) return "notDeployer";
+      if (!mayDeploy(parts) || !mayTake(parts, CODES_MAX - tables.codes.count)) return "notDeployer";
       const error = findFuelError(parts, { gasPriceMax, fuel: INSTALL_FUEL }, INSTALL_FUEL);
       return error ?? codes.install(hash, () => buckets.draw("calls", INSTALL_FUEL));
     }),

@@ -25,6 +25,8 @@ export interface Report {
 type Call = Omit<Input<"call">, "gasPriceMax">;
 type Creation = Omit<Input<"create">, "gasPriceMax">;
 
+/** VM16: for starting a timer, beside its fuel. */
+const TIMER_WORK = 64;
 const NO_BYTES = new Uint8Array(0);
 const NO_PAYMENT = { asset: 0, amount: 0n } as const;
 
@@ -77,10 +79,10 @@ export class Runner {
     return "ok";
   }
 
-  /** VM9: runs the timers that are due, in order, until one does not fit the bucket. */
+  /** VM9: runs the timers that are due, in order, until one does not fit the bucket or the hooks' work is spent. */
   runTimers(buckets: Buckets): void {
-    const { tables, block, emit, attempt } = this.#context;
-    while (tables.timers.count > 0) {
+    const { tables, block, emit, attempt, work } = this.#context;
+    while (tables.timers.count > 0 && work.canStep) {
       const [first] = tables.timers.list({ limit: 1 }).entries;
       if (first === undefined || first.key.atMs > block.timeMs || first.value.fuel > buckets.left("timers")) return;
       const [{ atMs, program }, { fuel }] = [first.key, first.value];
@@ -90,6 +92,7 @@ export class Runner {
       const [code, report] = [this.#codes.get(instance.code) as Prepared, newReport()];
       const call = { program, method: "onTimer", input: NO_BYTES, fuel, depositMax: 0n, ...NO_PAYMENT };
       const isOk = attempt(() => this.#run(code, call, undefined, report) === "ok");
+      work.charge(TIMER_WORK);
       buckets.draw("timers", report.fuelUsed);
       emit.timerRan({ program, dueMs: atMs, fuelUsed: report.fuelUsed, isOk });
     }
