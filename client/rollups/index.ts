@@ -98,10 +98,18 @@ async function create(
   const fuel = fuelOf(given.fuel ?? INBOX_FUEL);
   const code = typeof given.code === "string" ? idOf(given.code, "code") : await client.use(program).program.upload(given.code, options);
   const input = await inputOf(client, given.args === undefined ? "" : await describe(client, code), "init", given.args);
-  const receipt = await client.send(
-    [raw.operations.create({ code, sequencer, bond, periodMs, forceMs, fuelPerSecond, fuel, input })],
-    options,
-  );
+  const operation = raw.operations.create({ code, sequencer, bond, periodMs, forceMs, fuelPerSecond, fuel, input });
+  const receipt = await client.send([operation], options).catch((error: unknown) => {
+    if (!(error instanceof ClientError) || error.reason !== "vetoed" || error.receipt === undefined) throw error;
+    // OR16.
+    const advice = "Only accounts that may deploy programs can create a rollup. `sealstone program list` shows who they are.";
+    throw new ClientError(`The rollup was not created (vetoed). ${advice}`, {
+      type: "executed",
+      reason: "vetoed",
+      advice,
+      receipt: error.receipt,
+    });
+  });
   const events = await raw.events.created({ height: receipt.height, where: { creator: client.account as string }, count: 100 });
   const created = events.ok ? events.value.events.find(({ transaction }) => transaction === receipt.hash) : undefined;
   if (created !== undefined) return { ...receipt, rollup: created.fields.rollup };

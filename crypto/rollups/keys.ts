@@ -39,6 +39,10 @@ export const nonceKey = (account: AccountId): Uint8Array => keyOf(1, fromHex(acc
 export const balanceKey = (asset: number): Uint8Array => keyOf(2, countBytes(asset));
 export const outboxKey = (entry: number): Uint8Array => keyOf(3, countBytes(entry));
 export const OUTBOX_COUNT_KEY = keyOf(4, new Uint8Array());
+/** OR15: the number of the other leaves, and behind it that of the leaves which inbox entries have bought. */
+export const LEAF_COUNTS_KEY = keyOf(5, new Uint8Array());
+
+export const leafCountsIn = (value: Uint8Array) => ({ leaves: countIn(value), bought: countIn(value.subarray(8)) });
 
 const exitLayout = createLayout("exit", 0, EXIT_FIELDS);
 

@@ -51,6 +51,10 @@ export function readTree(tree: Tree, key: Uint8Array): Uint8Array {
   return firstDifference(bytes, key) === undefined ? bytes.subarray(TREE_KEY_BYTES) : ZEROS;
 }
 
+/** Whether the key has a leaf, even one of zeros. */
+export const hasLeaf = (tree: Tree, key: Uint8Array): boolean =>
+  tree !== undefined && firstDifference(leafNear(tree, key).bytes, key) === undefined;
+
 /** The tree in which the key has this value, padded with zeros. A leaf is never removed, since that would need its sibling in the witness. */
 export function writeTree(tree: Tree, key: Uint8Array, value: Uint8Array): Tree {
   const bytes = new Uint8Array(TREE_KEY_BYTES + TREE_VALUE_BYTES);

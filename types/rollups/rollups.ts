@@ -28,7 +28,8 @@ const record = {
   batches: t.u64,
   steps: t.u64,
   timeMs: t.u64,
-  /** The inbox entries that were sent, and those of them that batches have taken, each with the sum of their fuel and their hash. */
+  /** The inbox entries that were sent, and those of them that batches have taken, each with the sum of their fuel and their hash. Both
+   *  sums begin at `firstFuelSumOf`. */
   queued: t.u64,
   queuedFuel: t.u128,
   queuedHash: t.hash,
@@ -105,7 +106,21 @@ export const rollups = defineModule({
   id: 21,
   name: "rollups",
   version: 1,
-  gas: { prove: 2_048 },
+  gas: {
+    create: 80,
+    batch: 80,
+    send: 32,
+    claim: 24,
+    confirm: 24,
+    dispute: 24,
+    bisect: 24,
+    choose: 24,
+    prove: 12_288,
+    settle: 24,
+    exit: 64,
+    collect: 16,
+  },
+  hookWork: 16_384,
   needs: [programs],
   parameters,
   tables: {
@@ -128,13 +143,13 @@ export const rollups = defineModule({
   },
   rows: {
     rollups: { deposit: true },
-    batches: { stake: 0.001 },
-    inbox: { stake: 0.001 },
+    batches: { deposit: true },
+    inbox: { deposit: true },
     claims: { stake: 100 },
     disputes: { stake: 6 },
-    escrows: { follows: "inbox" },
-    paid: { stake: 0.001 },
-    owed: { follows: "disputes" },
+    escrows: { deposit: true },
+    paid: { deposit: true },
+    owed: { stake: 3 },
     freeing: { follows: "rollups" },
   },
   operations: {

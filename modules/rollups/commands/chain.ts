@@ -4,6 +4,7 @@ import type { Client } from "../../../client/modules/client.ts";
 import { ClientError, orThrow } from "../../../client/modules/errors.ts";
 import type { ModuleOperation, ReadResult } from "../../../client/modules/interface.ts";
 import type { AccountId } from "../../../types/ids.ts";
+import { costsIn } from "../../../types/modules/costs.ts";
 import { decodeBatch } from "../../../types/rollups/batch_bytes.ts";
 import { isCallFuel } from "../../../types/rollups/entries.ts";
 import { batchesRoute } from "../../../types/rollups/routes.ts";
@@ -18,6 +19,9 @@ const SEND_MS_MAX = 15_000;
 const RESTING_MS = 5_000;
 /** Pages of claims or disputes in one view. Each entry has cost a bond or a stake. */
 const PAGES_MAX = 256;
+
+/** Of a claim over up to 2^40 steps. */
+const BISECTIONS_MAX = 40;
 
 const nodeOf = (client: Client) => ({ client, raw: client.use(rollups).rollups, restsUntilMs: 0, provenHeight: 0 });
 type Node = ReturnType<typeof nodeOf>;
@@ -77,6 +81,14 @@ export class NodeChain implements RollupChain {
     return this.#ask(async ({ client }, options) => {
       const asked = { account: this.account, asset: (await client.chain()).genesis.parameters.feeAsset };
       return (await client.read((rpc) => rpc.account(asked, { ...options, nonces: 0 }), options)).available ?? 0n;
+    });
+  }
+
+  defenceFee() {
+    return this.#ask(async ({ client }) => {
+      const { feePerTransaction, feePerOperation } = (await client.chain()).genesis.parameters;
+      const feeOf = (move: string): number => feePerTransaction + feePerOperation * (costsIn(rollups).gas[move] ?? 0);
+      return BigInt(BISECTIONS_MAX * feeOf("bisect") + feeOf("prove"));
     });
   }
 

@@ -19,6 +19,7 @@ import { startRpcServer } from "../../../node/rpc/http/server.ts";
 import { createRealFiles } from "../../../storage/files/real_files.ts";
 import { plainBytes, toHex } from "../../../types/bytes.ts";
 import type { ChainId } from "../../../types/ids.ts";
+import { freeLeavesOf } from "../../../types/rollups/terms.ts";
 import { checkStackRoom } from "../../programs/vm/index.ts";
 import { type Clock, type RollupEvent, repeatRounds } from "../node/offchain/chain.ts";
 import { Exit } from "../node/offchain/exit.ts";
@@ -155,7 +156,8 @@ export async function openReplica(options: ReplicaOptions) {
   checkStackRoom();
   useNativeBytes();
   useHashPairs((await import("../../../ledger/tables/pair_hasher_native.ts").catch(() => undefined))?.nativePairHasher.hashPairs);
-  const [machine, ending] = [{ chainId: record.chainId as ChainId, rollup, program, verifyEd25519 }, new AbortController()];
+  const freeLeaves = freeLeavesOf(record);
+  const [machine, ending] = [{ chainId: record.chainId as ChainId, rollup, program, freeLeaves, verifyEd25519 }, new AbortController()];
   setMaxListeners(64, ending.signal);
   const chain = new NodeChain(clients, rollup, ending.signal);
   const imported =

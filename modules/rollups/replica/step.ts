@@ -3,12 +3,12 @@
 
 import { sha256 } from "../../../crypto/hashes.ts";
 import * as keys from "../../../crypto/rollups/keys.ts";
-import { readTree, type Tree, writeTree } from "../../../crypto/rollups/tree.ts";
+import { hasLeaf, readTree, type Tree, writeTree } from "../../../crypto/rollups/tree.ts";
 import { asciiBytes, concatBytes, fromHex, toHex } from "../../../types/bytes.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import type { BatchData, InboxEntry, RollupExit, RollupScope } from "../../../types/rollups/entries.ts";
 import { callAt, callSigningBytes, decodeCall } from "../../../types/rollups/entries.ts";
-import { CALL_KEYS_MAX } from "../../../types/rollups/terms.ts";
+import { CALL_KEYS_MAX, LEAF_FUEL } from "../../../types/rollups/terms.ts";
 import type { VerifyEd25519 } from "../../../types/suites.ts";
 import { OPERATION_CODES } from "../../../types/transactions/result_codes.ts";
 import { type Host, type Prepared, run, trap } from "../../programs/vm/index.ts";
@@ -16,6 +16,8 @@ import { type Host, type Prepared, run, trap } from "../../programs/vm/index.ts"
 /** What is the same in all steps of a rollup. */
 export interface Machine extends RollupScope {
   readonly program: Prepared;
+  /** OR15: `freeLeavesOf` its record. 0 or left out: the state has no bound. */
+  readonly freeLeaves?: number;
   readonly verifyEd25519: VerifyEd25519;
 }
 
@@ -24,8 +26,8 @@ export type Entry = Uint8Array | InboxEntry;
 
 export interface StepResult {
   readonly tree: Tree;
-  /** The last three change nothing. `failed` uses the nonce and refunds the deposit. */
-  readonly outcome: "ok" | "failed" | "malformed" | "badSignature" | "badNonce";
+  /** The last four change nothing. `failed` uses the nonce and refunds the deposit. */
+  readonly outcome: "ok" | "failed" | "malformed" | "badSignature" | "badNonce" | "stateFull";
   /** Why the call has failed, for people. */
   readonly message: string;
   readonly output: Uint8Array;
@@ -39,21 +41,33 @@ export interface StepResult {
 }
 
 const NOTHING = new Uint8Array();
+const STATE_FULL = `the rollup's state is full; send the call through the inbox, where each ${LEAF_FUEL} fuel buy one more key`;
 
 /** A batch's inbox entries run before its calls. */
 export const entryAt = ({ inbox, calls }: BatchData, index: number): Entry => inbox[index] ?? callAt(calls, index - inbox.length);
 
 /** `timeMs` is that of the entry's batch. */
 export function step(machine: Machine, tree: Tree, entry: Entry, timeMs: number): StepResult {
-  const draft = new Draft(tree);
+  const bought = entry instanceof Uint8Array ? 0 : 1 + Math.floor(entry.fuel / LEAF_FUEL);
+  const draft = new Draft(tree, { free: machine.freeLeaves ?? 0, bought });
   if (!(entry instanceof Uint8Array)) return execute(machine, draft, entry, timeMs);
   const call = decodeCall(entry);
   if (call === undefined) return draft.result("malformed");
   if (!machine.verifyEd25519(fromHex(call.sender), callSigningBytes(machine, entry), call.signature)) return draft.result("badSignature");
   const key = keys.nonceKey(call.sender);
   if (keys.countIn(draft.read(key)) !== call.nonce) return draft.result("badNonce");
+  const before = draft.mark();
   draft.write(key, keys.countBytes(call.nonce + 1));
-  return execute(machine, draft, { ...call, asset: 0, amount: 0n }, timeMs);
+  if (!draft.isOverfull()) return execute(machine, draft, { ...call, asset: 0, amount: 0n }, timeMs);
+  draft.rollBack(before);
+  return { ...draft.result("stateFull"), message: STATE_FULL };
+}
+
+/** OR15: whether a signed call may add a leaf to this tree. */
+export function hasRoom({ freeLeaves = 0 }: Machine, tree: Tree): boolean {
+  if (freeLeaves === 0) return true;
+  const { leaves, bought } = keys.leafCountsIn(readTree(tree, keys.LEAF_COUNTS_KEY));
+  return leaves < freeLeaves + bought;
 }
 
 /** What a program reads as `self`. No ledger account has this id. */
@@ -61,7 +75,7 @@ const selfOf = ({ chainId, rollup }: RollupScope): Uint8Array =>
   sha256(concatBytes([asciiBytes("sealstone rollup"), fromHex(chainId), keys.countBytes(rollup)]));
 
 function execute(machine: Machine, draft: Draft, { sender, asset, amount, fuel, method, input }: InboxEntry, nowMs: number): StepResult {
-  const before = draft.tree;
+  const before = draft.mark();
   if (amount > 0n) {
     const key = keys.balanceKey(asset);
     draft.write(key, keys.amountBytes(keys.amountIn(draft.read(key)) + amount));
@@ -70,10 +84,10 @@ function execute(machine: Machine, draft: Draft, { sender, asset, amount, fuel, 
   const parties = { caller: fromHex(sender), self: selfOf(machine) };
   const payment = { asset: amount > 0n ? asset : 0, amount };
   const result = run({ program: machine.program, method, input, fuel, ...parties, payment, nowMs, host: hostOf(machine, draft, emitted) });
-  if (result.ok) return { ...draft.result("ok"), output: result.output, fuelUsed: result.fuelUsed, emitted };
+  if (result.ok && !draft.isOverfull()) return { ...draft.result("ok"), output: result.output, fuelUsed: result.fuelUsed, emitted };
   draft.rollBack(before);
   if (amount > 0n) draft.append({ to: sender, asset, amount }, (key) => key);
-  return { ...draft.result("failed"), message: result.message, fuelUsed: result.fuelUsed };
+  return { ...draft.result("failed"), message: result.ok ? STATE_FULL : result.message, fuelUsed: result.fuelUsed };
 }
 
 function hostOf({ verifyEd25519 }: Machine, draft: Draft, emitted: Uint8Array[]): Host {
@@ -108,14 +122,24 @@ function hostOf({ verifyEd25519 }: Machine, draft: Draft, emitted: Uint8Array[])
   };
 }
 
+/** A tree, with the number of leaves that the step has added to it. */
+interface Mark {
+  readonly tree: Tree;
+  readonly added: number;
+}
+
 /** The tree during a step. */
 class Draft {
   tree: Tree;
+  /** OR15: the rollup's free leaves, and those that this step's entry buys. */
+  readonly #leaves: Readonly<Record<"free" | "bought", number>>;
+  #added = 0;
   #exits: (RollupExit & { readonly entry: number })[] = [];
   readonly #touched: Uint8Array[] = [];
 
-  constructor(tree: Tree) {
+  constructor(tree: Tree, leaves: Readonly<Record<"free" | "bought", number>>) {
     this.tree = tree;
+    this.#leaves = leaves;
   }
 
   read(key: Uint8Array): Uint8Array {
@@ -125,7 +149,25 @@ class Draft {
 
   write(key: Uint8Array, value: Uint8Array): void {
     this.#touched.push(key);
+    if (this.#leaves.free > 0 && !hasLeaf(this.tree, key)) this.#added++;
     this.tree = writeTree(this.tree, key, value);
+  }
+
+  /** OR15. A step that adds no leaf always fits. */
+  isOverfull(): boolean {
+    if (this.#added === 0) return false;
+    const { leaves, bought } = this.#counts();
+    return leaves > this.#leaves.free + bought;
+  }
+
+  /** With this step. */
+  #counts(): ReturnType<typeof keys.leafCountsIn> {
+    const { leaves, bought } = keys.leafCountsIn(this.read(keys.LEAF_COUNTS_KEY));
+    return { leaves: leaves + this.#added, bought: bought + this.#leaves.bought };
+  }
+
+  mark(): Mark {
+    return { tree: this.tree, added: this.#added };
   }
 
   /** `admit` sees each key before it is touched. */
@@ -137,12 +179,18 @@ class Draft {
   }
 
   /** The keys stay touched: the chain has to run a call to learn that it fails. */
-  rollBack(tree: Tree): void {
+  rollBack({ tree, added }: Mark): void {
     this.tree = tree;
+    this.#added = added;
     this.#exits = [];
   }
 
+  /** Ends the step. */
   result(outcome: StepResult["outcome"]): StepResult {
+    if (this.#leaves.free > 0 && this.#added + this.#leaves.bought > 0) {
+      const { leaves, bought } = this.#counts();
+      this.tree = writeTree(this.tree, keys.LEAF_COUNTS_KEY, concatBytes([leaves, bought].map(keys.countBytes)));
+    }
     return { tree: this.tree, outcome, message: "", output: NOTHING, fuelUsed: 0, emitted: [], exits: this.#exits, touched: this.#touched };
   }
 }

@@ -70,7 +70,9 @@ export class RollupFollower implements Follower {
     }
     if (this.#created !== undefined) {
       const { ledger, verifyEd25519 } = this.#context;
-      const terms = { chainId: ledger.chainId, rollup, asset: this.#asset, verifyEd25519 };
+      // OR15: the block that creates the rollup decides.
+      const freeLeaves = ledger.query("changesAt", ledger.height).boundedRollupState ? 1_048_576 : 0;
+      const terms = { chainId: ledger.chainId, rollup, asset: this.#asset, freeLeaves, verifyEd25519 };
       const model = this.#created.code === this.#code ? new ModelRollup(terms) : undefined;
       this.#chains.set(rollup, new ModelChain(this.#created, model, honestIn(input)));
       this.#created = undefined;

@@ -8,6 +8,7 @@ import type { VerifyEd25519 } from "../../../types/suites.ts";
 
 type Cells = ReadonlyMap<string, Buffer>;
 type Call = Omit<InboxEntry, "fuel">;
+type Terms = RollupScope & { readonly asset: number; readonly freeLeaves?: number; readonly verifyEd25519: VerifyEd25519 };
 
 const hash = (...parts: readonly Uint8Array[]): Buffer => createHash("sha256").update(Buffer.concat(parts)).digest();
 const padded = (bytes: Uint8Array, length: number): Buffer => Buffer.concat([bytes], length);
@@ -20,7 +21,8 @@ const numberIn = (value: Buffer | undefined): bigint =>
       .reverse()
       .toString("hex")}`,
   );
-const COUNT = keyOf(4, Buffer.of());
+const [COUNT, LEAVES] = [keyOf(4, Buffer.of()), keyOf(5, Buffer.of())];
+const leavesOf = (cells: Cells): number => cells.size - Number(cells.has(LEAVES));
 
 export function modelRoot(cells: Cells): string {
   const below = (keys: readonly string[], bit: number): Buffer => {
@@ -35,11 +37,11 @@ export function modelRoot(cells: Cells): string {
 }
 
 export class ModelRollup {
-  readonly #terms: RollupScope & { readonly asset: number; readonly verifyEd25519: VerifyEd25519 };
+  readonly #terms: Terms;
   /** After each number of steps. */
   readonly #states: Cells[] = [new Map()];
 
-  constructor(terms: RollupScope & { readonly asset: number; readonly verifyEd25519: VerifyEd25519 }) {
+  constructor(terms: Terms) {
     this.#terms = terms;
   }
 
@@ -55,12 +57,20 @@ export class ModelRollup {
   }
 
   step(entry: InboxEntry | Uint8Array, timeMs: number): void {
-    const cells = new Map(this.#states.at(-1));
+    const [before, { freeLeaves = 0 }] = [this.#states.at(-1) as Cells, this.#terms];
+    const paid = entry instanceof Uint8Array ? 0 : Math.floor((entry.fuel + 500_000) / 500_000);
+    const bought = Number(numberIn(before.get(LEAVES)?.subarray(8))) + paid;
+    /** OR15. */
+    const fits = (state: Cells): boolean => freeLeaves === 0 || leavesOf(state) <= Math.max(leavesOf(before), freeLeaves + bought);
+    const cells = new Map(before);
     const call = entry instanceof Uint8Array ? this.#accept(cells, Buffer.from(entry)) : entry;
+    if (!fits(cells)) return void this.#states.push(before);
     const changed = new Map(cells);
-    const isOk = call !== undefined && this.#run(changed, call, timeMs);
+    const isOk = call !== undefined && this.#run(changed, call, timeMs) && fits(changed);
     if (!isOk && call !== undefined && call.amount > 0n) appendExit(cells, { ...call, to: call.sender });
-    this.#states.push(isOk ? changed : cells);
+    const after = isOk ? changed : cells;
+    if (freeLeaves > 0 && leavesOf(after) + bought > 0) after.set(LEAVES, Buffer.concat([bytesOf(leavesOf(after), 8), bytesOf(bought, 8)]));
+    this.#states.push(after);
   }
 
   /** Uses the nonce of a call that counts. */

@@ -7,8 +7,36 @@ const TESTED = { class: "rollups", test: "modules/rollups/test/rules.test.ts" } 
 const OFFCHAIN = { class: "rollups", test: "modules/rollups/test/offchain.test.ts" } as const;
 const DISPUTES = "modules/rollups/state/disputes.ts";
 const STEP = "modules/rollups/replica/step.ts";
+const LIMITS = { class: "rollups", test: "modules/rollups/test/limits.test.ts" } as const;
 
 export const MUTANTS: readonly Mutant[] = [
+  {
+    ...SIMULATED,
+    file: STEP,
+    name: "rollup-leaves-not-counted",
+    rule: "OR15",
+    find: "!hasLeaf(this.tree, key)",
+    replace: "this.read(key).length === 0",
+    what: "New leaves are not counted, so the state has no bound.",
+  },
+  {
+    ...LIMITS,
+    file: DISPUTES,
+    name: "proof-ignores-state-bound",
+    rule: "OR15",
+    find: "freeLeaves: freeLeavesOf(open.record)",
+    replace: "freeLeaves: 0",
+    what: "The chain runs a disputed step without the bound, so an honest claimant loses.",
+  },
+  {
+    ...LIMITS,
+    file: "modules/rollups/state/claims.ts",
+    name: "freeing-ignores-hook-work",
+    rule: "OR17",
+    find: " || !work.canStep",
+    replace: "",
+    what: "Freeing goes on when the hooks' work is spent.",
+  },
   {
     ...SIMULATED,
     file: "modules/rollups/state/context.ts",

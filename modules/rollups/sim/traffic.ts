@@ -14,7 +14,7 @@ import { toHex } from "../../../types/bytes.ts";
 import { Height } from "../../../types/ids.ts";
 import { programs } from "../../../types/programs/programs.ts";
 import type { InboxEntry } from "../../../types/rollups/entries.ts";
-import { CALL_FUEL_MIN, FUEL_PER_SECOND_MIN } from "../../../types/rollups/terms.ts";
+import { CALL_FUEL_MIN, FUEL_PER_SECOND_MIN, freeLeavesOf } from "../../../types/rollups/terms.ts";
 import type { Operation } from "../../../types/transactions/transaction.ts";
 import { namesModule } from "../../oracles/sim/reporters.ts";
 import { slotsOf } from "../../oracles/sim/slots.ts";
@@ -80,7 +80,7 @@ class RollupTraffic {
     const result = module.query("stateOf", own.key);
     assert(result.ok, "the query of a rollup succeeds");
     const view = result.output as View;
-    this.#running ??= this.#start(view.rollup);
+    this.#running ??= this.#start(view);
     const { replica, parties } = this.#running;
     while (replica.last.batches < view.batches) {
       const batch = tables.batches.get({ ...own.key, batch: replica.last.batches });
@@ -94,10 +94,11 @@ class RollupTraffic {
     }
   }
 
-  #start(rollup: number) {
+  #start(view: View) {
     const prepared = prepare(this.#code);
     assert(prepared.ok, "the bank program is valid");
-    const machine = { chainId: this.#context.traffic.chainId, rollup, program: prepared.program, verifyEd25519: this.#nodes.verifyEd25519 };
+    const scope = { chainId: this.#context.traffic.chainId, rollup: view.rollup };
+    const machine = { ...scope, program: prepared.program, freeLeaves: freeLeavesOf(view), verifyEd25519: this.#nodes.verifyEd25519 };
     const replica = new Replica(machine, { checkpointsMax: 4 });
     return { replica, parties: new Parties(this.#cast, this.#stream, replica) };
   }

@@ -8,8 +8,10 @@ import type { RollupRecord } from "../../../types/rollups/rollups.ts";
 import {
   BATCH_ENTRIES_MAX,
   CALL_BYTES,
+  FREE_LEAVES,
   FUEL_BURST_MS,
   FUEL_PER_SECOND_MIN,
+  firstFuelSumOf,
   fuelDrawnBy,
   inboxFeeOf,
   stakeOf,
@@ -21,10 +23,8 @@ const NOTHING_YET = {
   steps: 0,
   timeMs: 0,
   queued: 0,
-  queuedFuel: 0n,
   queuedHash: ZERO_HASH,
   taken: 0,
-  takenFuel: 0n,
   takenHash: ZERO_HASH,
   finalBatches: 0,
   finalSteps: 0,
@@ -37,6 +37,9 @@ const NOTHING_YET = {
   forced: 0,
   exits: 0,
 };
+
+/** OR17: hashing one call of a batch. */
+const CALL_WORK = 20;
 
 const burstOf = (fuelPerSecond: number): number => (fuelPerSecond * FUEL_BURST_MS) / 1_000;
 
@@ -51,7 +54,9 @@ export const isOverdue = (context: Context, rollup: number, entry: number): bool
   nowOf(context) >= (context.tables.inbox.get({ rollup, entry })?.dueMs ?? Number.POSITIVE_INFINITY);
 
 export function create(context: Context, { fuel, input, ...terms }: Input<"create">) {
-  const { tables, parameters, block, emit } = context;
+  const { tables, parameters, block, emit, changes } = context;
+  // OR16.
+  if (changes.admittedDeployers) context.programs.requireDeployer(context.sender.id);
   if (!context.programs.hasCode(terms.code)) return "codeNotFound";
   if (terms.bond < parameters.bondMin || stakeOf(terms.bond) < 2n) return "badTerms";
   if (terms.periodMs < Math.max(1, parameters.periodMsMin) || terms.forceMs < 1) return "badTerms";
@@ -60,7 +65,9 @@ export function create(context: Context, { fuel, input, ...terms }: Input<"creat
   takeFee(context, parameters.recordFee);
   const [rollup, sender] = [tables.rollups.count + 1, context.sender.id];
   emit.created({ ...terms, rollup, creator: sender });
-  const empty = { ...terms, ...NOTHING_YET, chainId: context.chainId, fuel: burstOf(terms.fuelPerSecond), fuelMs: nowOf(context) };
+  const sum = firstFuelSumOf(changes.boundedRollupState ? FREE_LEAVES : 0);
+  const fuels = { queuedFuel: sum, takenFuel: sum, fuel: burstOf(terms.fuelPerSecond), fuelMs: nowOf(context) };
+  const empty = { ...terms, ...NOTHING_YET, ...fuels, chainId: context.chainId };
   const record = enqueue(context, rollup, empty, { sender, asset: 0, amount: 0n, fuel, method: "init", input });
   return append(
     context,
@@ -100,6 +107,7 @@ export function post(context: Context, input: Input<"batch">) {
   if (count > 0 && isOverdue(context, rollup, record.taken + inbox)) return "inboxOverdue";
   const timeMs = isForced ? block.timeMs : input.timeMs;
   if (timeMs < record.timeMs || timeMs > block.timeMs || timeMs < block.timeMs - record.forceMs) return "badTime";
+  context.work.charge(CALL_WORK * count);
   const fuels = Array.from({ length: count }, (_, index) => declaredFuelOf(callAt(calls, index)));
   if (!fuels.every(isCallFuel)) return "badFuel";
   return append(context, record, { ...input, timeMs }, { fuel: fuels.reduce((sum, fuel) => sum + fuel, 0), isForced });

@@ -5,6 +5,8 @@ import { type Context, entriesFrom, type Input, nowOf, payStake, takeStake } fro
 
 /** In one block, of all rollups together. */
 const FREED_RECORDS_MAX = 2_048;
+/** OR17: for freeing one record, and for each turn of a rollup. */
+const [RECORD_WORK, TURN_WORK] = [16, 64];
 
 export function claim(context: Context, { rollup, batches, root }: Input<"claim">) {
   const { tables, emit } = context;
@@ -44,17 +46,23 @@ export function removeClaim({ tables }: Context, key: Input<"confirm">, record: 
 }
 
 /** OR10. The oldest open claim begins lowest, since the final root never goes back. */
-export function freeRecords({ tables }: Context): void {
+export function freeRecords({ tables, work }: Context): void {
   let left = FREED_RECORDS_MAX;
-  while (left > 0 && tables.freeing.count > 0) {
+  const takeTurn = (charged: number): boolean => {
+    if (left === 0 || !work.canStep) return false;
+    work.charge(charged);
+    left--;
+    return true;
+  };
+  while (tables.freeing.count > 0 && takeTurn(TURN_WORK)) {
     const key = tables.freeing.list({ limit: 1 }).entries[0]?.key;
     const record = key && tables.rollups.get(key);
     if (key === undefined || record === undefined) return;
     const batches = entriesFrom(tables.claims, { ...key, claim: 0 }, 1)[0]?.value.fromBatches ?? record.finalBatches;
     const entries = tables.batches.get({ ...key, batch: batches })?.firstInbox ?? record.taken;
     let { freedBatches, freedInbox } = record;
-    for (left--; left > 0 && freedBatches < batches; left--) tables.batches.delete({ ...key, batch: freedBatches++ });
-    for (; left > 0 && freedInbox < entries; left--) tables.inbox.delete({ ...key, entry: freedInbox++ });
+    while (freedBatches < batches && takeTurn(RECORD_WORK)) tables.batches.delete({ ...key, batch: freedBatches++ });
+    while (freedInbox < entries && takeTurn(RECORD_WORK)) tables.inbox.delete({ ...key, entry: freedInbox++ });
     tables.rollups.put(key, { ...record, freedBatches, freedInbox });
     if (freedBatches === batches && freedInbox === entries) tables.freeing.delete(key);
   }

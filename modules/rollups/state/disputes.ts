@@ -6,7 +6,7 @@ import { decodeWitness } from "../../../crypto/rollups/witness.ts";
 import { assert } from "../../../types/assert.ts";
 import { type ChainId, ZERO_HASH } from "../../../types/ids.ts";
 import type { BatchRecord, DisputeKey, RollupClaim, RollupDispute, RollupRecord } from "../../../types/rollups/rollups.ts";
-import { midpointOf, stakeOf } from "../../../types/rollups/terms.ts";
+import { freeLeavesOf, midpointOf, stakeOf } from "../../../types/rollups/terms.ts";
 import { type Entry, type Machine, step } from "../replica/step.ts";
 import { removeClaim } from "./claims.ts";
 import { addTotals, type Context, type Input, nowOf, payStake, takeStake } from "./context.ts";
@@ -98,7 +98,8 @@ export function prove(context: Context, input: Input<"prove">) {
   if (typeof open === "string") return open;
   const program = context.programs.codeOf(open.record.code);
   assert(program !== undefined, "VM6: code is kept for ever");
-  const machine = { chainId: open.record.chainId as ChainId, rollup: input.rollup, program, verifyEd25519: context.verifyEd25519 };
+  const scope = { chainId: open.record.chainId as ChainId, rollup: input.rollup };
+  const machine = { ...scope, program, freeLeaves: freeLeavesOf(open.record), verifyEd25519: context.verifyEd25519 };
   resolve(context, open, { isDefended: holds(machine, open.dispute, open.shown), isTimeout: false });
   return "ok";
 }

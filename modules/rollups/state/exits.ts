@@ -4,6 +4,9 @@ import { provenExit } from "../../../crypto/rollups/keys.ts";
 import { EXITS_PER_PAGE } from "../../../types/rollups/terms.ts";
 import { type Context, type Input, takeFee } from "./context.ts";
 
+/** OR17: decoding and hashing a witness. */
+const WITNESS_BYTES_PER_WORK = 10;
+
 const positionOf = (entry: number) => ({
   page: Math.floor(entry / EXITS_PER_PAGE),
   byte: (entry % EXITS_PER_PAGE) >> 3,
@@ -20,6 +23,7 @@ export function exit(context: Context, { rollup, entry, proof }: Input<"exit">) 
   const record = tables.rollups.get({ rollup });
   if (record === undefined) return "rollupNotFound";
   if (isPaid(context, rollup, entry)) return "alreadyPaid";
+  context.work.charge(proof.length / WITNESS_BYTES_PER_WORK);
   const proven = provenExit(proof, entry, record.finalRoot);
   if (proven === undefined) return "badProof";
   const { asset, amount } = proven;

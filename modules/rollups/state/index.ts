@@ -3,7 +3,7 @@
 import { decoded, implement, type Urgency } from "../../../ledger/modules/interface.ts";
 import { advanceDisputeTime } from "../../../types/modules/dispute_time.ts";
 import type { DisputeKey } from "../../../types/rollups/rollups.ts";
-import { stakeOf } from "../../../types/rollups/terms.ts";
+import { ROLLUP_RECORDS_MAX, stakeOf } from "../../../types/rollups/terms.ts";
 import { rollups } from "../api.ts";
 import { create, post, send } from "./batches.ts";
 import { claim, confirm, freeRecords } from "./claims.ts";
@@ -41,10 +41,17 @@ export const state = implement(rollups, (context: Context) => ({
     choose: (words, at) => urgencyOf(findDue(context, "choose", { ...inputOf("choose", words, at), challenger: context.sender.id })),
     prove: (words, at) => urgencyOf(findProvable(context, inputOf("prove", words, at))),
   },
+  fullness: {
+    batches: ({ rollup, batch }) => unfreedOf(batch, context.tables.rollups.get({ rollup })?.freedBatches),
+    inbox: ({ rollup, entry }) => unfreedOf(entry, context.tables.rollups.get({ rollup })?.freedInbox),
+  },
   queries: createQueries(context),
   beginBlock: ({ timeMs }) => advanceDisputeTime(context.tables.clock, timeMs),
   endBlock: () => freeRecords(context),
 }));
+
+/** OR16: the records of one rollup below the number `next`. A rollup that is being created has freed none. */
+const unfreedOf = (next: number, freed = 0) => ({ used: next - freed, max: ROLLUP_RECORDS_MAX });
 
 const inputOf = <Name extends "dispute" | "bisect" | "choose" | "prove">(name: Name, words: Uint32Array, at: number): Input<Name> =>
   rollups.operations[name].decode(new Uint8Array(words.buffer, words.byteOffset, words.byteLength), 4 * at) as Input<Name>;

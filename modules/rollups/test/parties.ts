@@ -41,6 +41,7 @@ export const moveInput = (to, units) => concatBytes([fromHex(to), sharesInput(un
 export class Venue {
   /** What a node has of the batches. */
   batches = new Map();
+  defenceFee = 0n;
 
   constructor(terms = {}) {
     const open = { deposit: 0n, byteDeposit: 0n, cellDeposit: 0n, isOpen: true, deployers: NOTHING };
@@ -107,6 +108,7 @@ export class Venue {
       },
       isPaid: async (entry) => queries.isPaid({ rollup, entry }).isPaid,
       balance: async () => chain.balanceOf(name),
+      defenceFee: async () => this.defenceFee,
       provenRecord: async () => tables.rollups.get({ rollup }),
       async provenBatch(batch) {
         const record = tables.batches.get({ rollup, batch });

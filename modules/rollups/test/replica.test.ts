@@ -10,10 +10,11 @@ import { decodeWitness, encodeTree, encodeWitness } from "../../../crypto/rollup
 import { createStream } from "../../../simulator/trace/streams.ts";
 import { concatBytes, toHex } from "../../../types/bytes.ts";
 import { callAt, decodeCall, encodeCall, signCall } from "../../../types/rollups/entries.ts";
+import { LEAF_FUEL } from "../../../types/rollups/terms.ts";
 import { prepare } from "../../programs/vm/index.ts";
-import { decodeCheckpoint, encodeCheckpoint } from "../replica/checkpoint.ts";
+import { decodeCheckpoint, encodeCheckpoint, FIRST_CHECKPOINT } from "../replica/checkpoint.ts";
 import { Replica } from "../replica/replica.ts";
-import { entryAt, step } from "../replica/step.ts";
+import { entryAt, hasRoom, step } from "../replica/step.ts";
 import { bankCode, bankInput } from "../sim/bank_program.ts";
 import { ModelRollup, modelRoot } from "../sim/model.ts";
 import { ASSET, FUEL, NOTHING, signer } from "./world.ts";
@@ -152,4 +153,38 @@ t.test("OR10, OR14: a replica with few checkpoints has the model's root at every
   );
   const pruned = concatBytes([bytes.subarray(0, 64), encodeWitness(decodeCheckpoint(bytes).tree, [])]);
   t.same([bytes.subarray(0, -1), bytes.with(-1, 9), pruned, NOTHING].map(decodeCheckpoint), [undefined, undefined, undefined, undefined]);
+});
+
+t.test("OR15: a bounded tree has the model's root at every step, and each witness leads to the next", async (t) => {
+  const machine = { ...MACHINE, freeLeaves: 1, verifyEd25519: () => true };
+  const model = new ModelRollup({ ...machine, asset: ASSET });
+  const idOf = (number) => toHex(new Uint8Array(32).fill(number));
+  const signed = (number, nonce, method, input) => encodeCall({ sender: idOf(number), nonce, fuel: FUEL, method, input });
+  const queued = (method, fields) => ({ sender: idOf(1), asset: ASSET, amount: 0n, fuel: FUEL, method, input: NOTHING, ...fields });
+  const cases = [
+    ["a deposit takes the free leaf and its own", queued("deposit", { amount: 50n }), "ok"],
+    ["no nonce is stored", signed(2, 0, "none", NOTHING), "stateFull"],
+    ["a call that fails buys a leaf too", queued("none"), "failed"],
+    ["which a nonce takes", signed(1, 0, "move", bankInput(1, idOf(1))), "ok"],
+    ["old keys still change", signed(1, 1, "move", bankInput(2, idOf(1))), "ok"],
+    ["a new cell does not fit", signed(1, 2, "move", bankInput(1, idOf(3))), "failed"],
+    ["nor does an exit", signed(1, 3, "withdraw", bankInput(1)), "failed"],
+    ["the first exit needs two leaves", queued("withdraw", { input: bankInput(5), fuel: LEAF_FUEL }), "ok"],
+    ["a later one needs one", queued("withdraw", { input: bankInput(45) }), "ok"],
+    ["a refund always fits", queued("deposit", { asset: 2, amount: 7n }), "failed"],
+    ["and it is full again", signed(4, 0, "none", NOTHING), "stateFull"],
+  ];
+  let { tree } = FIRST_CHECKPOINT;
+  for (const [at, [title, entry, outcome]] of cases.entries()) {
+    const result = step(machine, tree, entry, 1);
+    const proven = step(machine, decodeWitness(encodeWitness(tree, result.touched)).tree, entry, 1);
+    model.step(entry, 1);
+    tree = result.tree;
+    t.same([result.outcome, rootOfTree(tree), rootOfTree(proven.tree)], [outcome, model.rootAt(at + 1), model.rootAt(at + 1)], title);
+  }
+  t.same(
+    [0, 1, 2].map((entry) => exitAt(tree, entry).amount),
+    [5n, 45n, 7n],
+  );
+  t.same([hasRoom(machine, tree), hasRoom({ ...machine, freeLeaves: 2 }, tree), hasRoom(MACHINE, tree)], [false, true, true]);
 });

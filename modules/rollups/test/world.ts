@@ -8,9 +8,11 @@ import { NATIVE_ROUTINES } from "../../../test/support/native_routines.ts";
 import { asciiBytes, concatBytes, toHex } from "../../../types/bytes.ts";
 import { programs } from "../../../types/programs/programs.ts";
 import { signCall } from "../../../types/rollups/entries.ts";
+import { FREE_LEAVES } from "../../../types/rollups/terms.ts";
 import { slotsOf } from "../../oracles/sim/slots.ts";
 import { state as programsState } from "../../programs/state/index.ts";
 import { prepare } from "../../programs/vm/index.ts";
+import { state as revisionState } from "../../revision/state/index.ts";
 import { rollups } from "../api.ts";
 import { nextClaim, nextMoves } from "../replica/moves.ts";
 import { Replica } from "../replica/replica.ts";
@@ -33,22 +35,25 @@ export function signer(name) {
 }
 
 export class World {
-  constructor() {
-    const open = { deposit: 0n, byteDeposit: 0n, cellDeposit: 0n, isOpen: true, deployers: NOTHING };
+  /** `revision` has the parameters of revision 1. Left out: the chain has revision 0. */
+  constructor({ revision, deployment, terms } = {}) {
+    const open = { deposit: 0n, byteDeposit: 0n, cellDeposit: 0n, isOpen: true, deployers: NOTHING, ...deployment };
     this.chain = openModuleChain(
       [
+        ...(revision === undefined ? [] : [{ state: revisionState, parameters: revision }]),
         { state: programsState, parameters: open },
         { state, parameters: PRICES },
       ],
       NATIVE_ROUTINES,
     );
     const { chain } = this;
-    this.replica = new Replica({ chainId: chain.ledger.chainId, rollup: 1, program: PROGRAM, verifyEd25519 });
+    const freeLeaves = revision === undefined ? 0 : FREE_LEAVES;
+    this.replica = new Replica({ chainId: chain.ledger.chainId, rollup: 1, program: PROGRAM, freeLeaves, verifyEd25519 });
     this.#follow();
     chain.send("creator", slotsOf(programs, "upload", { offset: 0, bytes: CODE }));
     chain.send("creator", slotsOf(programs, "install", { gasPriceMax: 0, hash: TERMS.code }));
     const input = encodeHonest({ accounts: new Set(["claimant", "verifier"].map(chain.account)), arePunctual: false });
-    this.must("creator", "create", { ...TERMS, sequencer: chain.account("sequencer"), fuel: FUEL, input });
+    this.must("creator", "create", { ...TERMS, ...terms, sequencer: chain.account("sequencer"), fuel: FUEL, input });
   }
 
   #follow() {

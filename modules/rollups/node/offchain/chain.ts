@@ -40,6 +40,8 @@ export interface RollupChain {
   isPaid(entry: number): Promise<boolean>;
   /** What the account can spend of the fee asset. */
   balance(): Promise<bigint>;
+  /** What the moves of one defence cost at the fees of genesis, with the gas of revision 1. */
+  defenceFee(): Promise<bigint>;
   /** Under a certified root, which may be a few blocks behind the view. */
   provenRecord(): Promise<RollupRecord>;
   /** A batch that this record counts and has not freed. Its inbox entries are not proven, but its record has their hash. */

@@ -10,7 +10,7 @@ import { callSigningBytes, declaredFuelOf, decodeCall, type InboxEntry, type Rol
 import { receiptSigningBytes } from "../../../../types/rollups/receipts.ts";
 import type { CallRefusal, SequencerReceipt } from "../../../../types/rollups/routes.ts";
 import { BATCH_ENTRIES_MAX, CALL_FUEL_MAX, FUEL_BURST_MS, fuelDrawnBy } from "../../../../types/rollups/terms.ts";
-import type { StepResult } from "../../replica/step.ts";
+import { hasRoom, type StepResult } from "../../replica/step.ts";
 import { ChainError, type ChainView } from "./chain.ts";
 import { InFlight } from "./in_flight.ts";
 import { dataOf, type Head, type Plan, Plans } from "./plans.ts";
@@ -165,7 +165,8 @@ export class Sequencer {
     const nonce = nonceOf(head.tree, call.sender);
     if (call.nonce < nonce) return this.#promised.get(toHex(sha256(bytes))) ?? refused("nonceUsed");
     if (call.nonce > nonce) return refused("nonceAhead");
-    if (this.#isFull(call.fuel)) return refused("busy");
+    // OR15: a first call that cannot use its nonce would stay valid, and could run later.
+    if (this.#isFull(call.fuel) || (nonce === 0 && !hasRoom(machine, head.tree))) return refused("busy");
     // Before the sender's limit, which a forged call must not use up.
     if (!machine.verifyEd25519(fromHex(call.sender), callSigningBytes(machine, bytes), call.signature)) return refused("badSignature");
     return this.#takeShare(call) ? this.#plan(bytes) : refused("rateExceeded");
@@ -196,10 +197,9 @@ export class Sequencer {
 
   #plan(call: Uint8Array): Promised {
     const plans = this.#plans;
-    const hasRoom = ({ calls, fuel }: Plan): boolean =>
-      calls.length < BATCH_ENTRIES_MAX && fuel + declaredFuelOf(call) <= this.#batchFuelMax;
-    if (plans.open === undefined || !hasRoom(plans.open)) this.#planInbox();
-    if (plans.open !== undefined && hasRoom(plans.open)) plans.add(plans.open, call);
+    const fits = ({ calls, fuel }: Plan): boolean => calls.length < BATCH_ENTRIES_MAX && fuel + declaredFuelOf(call) <= this.#batchFuelMax;
+    if (plans.open === undefined || !fits(plans.open)) this.#planInbox();
+    if (plans.open !== undefined && fits(plans.open)) plans.add(plans.open, call);
     else this.#begin({ inbox: [], call });
     const plan = plans.open as Plan;
     return this.#promise(plan, plan.calls.length - 1);

@@ -139,9 +139,11 @@ export class Verifier {
     return claimsMax > 0 && !claims.some(isRecent);
   }
 
-  /** A claimant that cannot pay for its moves loses its bond, so one stake stays in the account. */
+  /** A claimant that cannot pay for its moves loses its bond, so one stake stays in the account, and at least one defence. */
   async #canBond({ bond }: ChainView): Promise<boolean> {
-    const needed = bond + stakeOf(bond);
+    const fee = await this.#parts.chain.defenceFee();
+    let needed = bond + stakeOf(bond);
+    if (needed < bond + fee) needed = bond + fee;
     if ((await this.#parts.chain.balance()) >= needed) return true;
     this.#complain("bondMissing", `No claim is made while the account has less than ${needed} smallest units of the fee asset.`);
     return false;
