@@ -51,12 +51,14 @@ export function collectRelayProofs(source: RelaySource, request: RelayRequest): 
   const packets: Uint8Array[] = [];
   let bytesLeft = request.bytesMax - proven.proof.length - results.length - NEXT_PROOF_BYTES;
   let gasLeft = BLOCK_CALL_GAS_MAX;
+  const timeMs = (source.tables.clock?.get({})?.timeMs as number | undefined) ?? 0;
   for (let packet = first; packet < end; packet++) {
     const fields = source.tables.outbox?.get({ bridge, packet }) as PacketFields;
     const operations = (source.tables.calls?.get({ bridge, packet })?.operations as Uint8Array | undefined) ?? NO_BYTES;
     const bytes = encodePacket({ ...fields, operations });
     bytesLeft -= OFFSET_BYTES + bytes.length;
-    gasLeft -= fields.gas;
+    // BR14: a call that has expired runs nothing.
+    if (timeMs < fields.deadlineMs) gasLeft -= fields.gas;
     if (bytesLeft < 0 || gasLeft < 0) break;
     packets.push(bytes);
   }

@@ -126,7 +126,7 @@ export const bridges = defineModule({
   id: 16,
   name: "bridges",
   version: 1,
-  gas: { relay: 8_192 },
+  gas: { limit: 2_048, send: 32, call: 64, pledge: 128, claim: 16, relay: 8_192, advance: 1_024, fork: 2_048 },
   needs: [markets, venue],
   parameters: { ...prices, ...thaw },
   tables: {
@@ -157,9 +157,10 @@ export const bridges = defineModule({
     bridges: "operator",
     replaced: "operator",
     outbox: { deposit: true },
-    calls: { follows: "outbox" },
-    results: { follows: "outbox" },
-    outcomes: { follows: "outbox" },
+    calls: { deposit: true },
+    // The three rings have a fixed size for each bridge.
+    results: { follows: "bridges" },
+    outcomes: { follows: "bridges" },
     routes: "operator",
     vouchers: "operator",
     origins: "operator",

@@ -2,7 +2,9 @@
 
 import type { BlockHeader } from "../blocks/block.ts";
 import type { BridgeRecord } from "./bridges.ts";
-import { bridgeStateOf } from "./terms.ts";
+import type { RelayProofs } from "./evidence.ts";
+import { decodePacket } from "./packet.ts";
+import { BLOCK_CALL_GAS_MAX, bridgeStateOf, RELAY_PACKETS_MAX } from "./terms.ts";
 
 /** An idle end gets a header this often, which leaves half an hour for outages within the hour of BR10. */
 export const REFRESH_MS = 1_800_000;
@@ -24,6 +26,22 @@ export function planRelay({ source, header, target, timeMs }: RelayEnds): RelayS
   if (header.epoch > target.epoch) return "advance";
   if (header.epoch < target.epoch || header.timeMs < target.checkpointMs) return "wait";
   return lacks(target, source) || (needsHeader(target, timeMs) && header.height > target.height) ? "relay" : "wait";
+}
+
+/** BR16, BR50: the counters that the target reaches by this relay at any revision, unless its block is crowded. It may get further. */
+export function leastProgressOf(
+  target: Pick<BridgeRecord, "received" | "settled">,
+  source: RelayEnds["source"],
+  { first, packets }: Pick<RelayProofs, "first" | "packets">,
+): Pick<BridgeRecord, "received" | "settled"> {
+  const settled = Math.min(source.received, target.settled + RELAY_PACKETS_MAX);
+  let [{ received }, gas] = [target, 0];
+  for (const bytes of settled < source.received ? [] : packets.slice(Math.max(0, received - first))) {
+    gas += decodePacket(bytes)?.gas ?? 0;
+    if (gas > BLOCK_CALL_GAS_MAX) break;
+    received++;
+  }
+  return { received, settled };
 }
 
 export const takesRelays = (target: BridgeRecord, timeMs: number): boolean => ["unproven", "open"].includes(bridgeStateOf(target, timeMs));

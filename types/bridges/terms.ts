@@ -31,7 +31,7 @@ export const VALID_MS_MAX = 24 * HOUR_MS;
 /** BR7. */
 export const HOLD_MS_DEFAULT = HOUR_MS;
 export const HELD_CLAIMS_MAX = 65_536;
-/** BR33: with so many claims of either kind, a bridge sends no more. */
+/** BR33: before revision 1, a bridge with so many claims of either kind sends no more. */
 export const OPEN_CLAIMS_MAX = 2 * HELD_CLAIMS_MAX;
 export const RAISE_MS = 48 * HOUR_MS;
 
@@ -46,6 +46,9 @@ export const CALL_SLOTS_MAX = 62;
 export const CALL_GAS_MAX = 16_384;
 /** The sum of the gas limits of the calls that run in one block. */
 export const BLOCK_CALL_GAS_MAX = 2 * CALL_GAS_MAX;
+
+/** BR14: a call takes one record of the outbox for so much of its gas limit, unless its slots take more. */
+export const RECORD_GAS = 512;
 
 /** The most entries in the response to a query. */
 export const LISTED_MAX = 350;

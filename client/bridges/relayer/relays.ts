@@ -9,7 +9,15 @@ import { type BlockHeader, blockHeaderCodec } from "../../../types/blocks/block.
 import type { BoundaryProof } from "../../../types/blocks/boundary.ts";
 import type { BridgeRecord } from "../../../types/bridges/bridges.ts";
 import { evidenceBytesOf, evidenceCodec, type Finality, type RelayProofs } from "../../../types/bridges/evidence.ts";
-import { lacks, needsHeader, planRelay, type RelayEnds, type RelayStep, takesRelays } from "../../../types/bridges/relay_plan.ts";
+import {
+  lacks,
+  leastProgressOf,
+  needsHeader,
+  planRelay,
+  type RelayEnds,
+  type RelayStep,
+  takesRelays,
+} from "../../../types/bridges/relay_plan.ts";
 import { relayRoute } from "../../../types/bridges/routes.ts";
 import { type BridgeState, bridgeStateOf, EVIDENCE_BYTES_MAX } from "../../../types/bridges/terms.ts";
 import type { ValidatorSet } from "../../../types/votes/validator_set.ts";
@@ -81,9 +89,8 @@ export function relayAll(direction: Direction): Promise<void> {
     if (evidenceBytesOf(evidence) > EVIDENCE_BYTES_MAX) return IDLE_PAUSE_MS;
     const relay = target.raw.operations.relay({ bridge: target.bridge, evidence: evidenceCodec.encode(evidence) });
     const { height } = await target.client.send([relay], { ...RELAYING, signal });
-    const { first, packets } = shown.proofs;
-    const received = packets.length === 0 ? record.received : first + packets.length;
-    reader.expect({ height: shown.header.height, received, settled: shown.source.received }, height);
+    const { packets } = shown.proofs;
+    reader.expect({ height: shown.header.height, ...leastProgressOf(record, shown.source, shown.proofs) }, height);
     report({ type: "relayed", height, packets: packets.length, results: Math.max(0, shown.source.received - record.settled) });
     return 0;
   });

@@ -58,7 +58,7 @@ export class EndAudit {
   #compareResults({ height, timeMs }: ExecutableBlock, { receipts }: ExecutionResult, events: readonly BridgeEvent[]): string | undefined {
     const isPledgeRefused = (packet: number): boolean =>
       events.some((event) => event.name === "received" && event.packet === packet && event.result === "operationFailed");
-    this.#model.beginBlock(timeMs);
+    this.#model.beginBlock(timeMs, this.view.ledger.query("changesAt", height));
     for (const receipt of receipts.slice()) {
       const steps = receipt.operationCodes.length > 0 ? (this.#side.steps.get(receipt.hash) ?? []) : [];
       const codes = codesOf(steps, receipt.operationCodes);

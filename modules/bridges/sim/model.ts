@@ -2,6 +2,7 @@
  *  other end, and knows two packets to be the same because they are one object. */
 
 import type { BlockHeader } from "../../../types/blocks/block_header.ts";
+import type { Changes } from "../../../types/revisions.ts";
 import { counterpartOf, PARAMETERS, VOUCHER } from "./cast.ts";
 import type { Draft, Intent, Relay } from "./intents.ts";
 
@@ -63,12 +64,14 @@ export class EndModel {
   #timeMs = 0;
   #disputeMs = 0;
   #blockGas = 0;
+  #countsRunningGas = false;
 
   fund(account: string, asset: number, amount: bigint): void {
     this.balances.set(keyOf(account, asset), amount);
   }
 
-  beginBlock(timeMs: number): void {
+  beginBlock(timeMs: number, { pricedBridgeQueues }: Pick<Changes, "pricedBridgeQueues">): void {
+    this.#countsRunningGas = pricedBridgeQueues;
     const seconds = BigInt(Math.floor(timeMs / 1_000) - Math.floor(this.#timeMs / 1_000));
     for (const route of this.#routes.values()) refill(route, seconds * route.ratePerSecond);
     this.#disputeMs += Math.min(timeMs - this.#timeMs, DISPUTE_STEP_MS_MAX);
@@ -167,8 +170,10 @@ export class EndModel {
     if (header.height > (known?.height ?? 0)) this.#highest = { header, isForged };
     for (const { result } of results) this.#settle(result);
     for (const packet of packets) {
-      if (this.#blockGas + packet.gas > BLOCK_GAS_MAX) break;
-      this.#blockGas += packet.gas;
+      // BR14. The clients' pledges and gas limits are too small to count, and no relay comes near its work (BR16).
+      const gas = this.#countsRunningGas ? Number(this.#timeMs < packet.deadlineMs) * packet.payments.length : packet.gas;
+      if (this.#blockGas + gas > BLOCK_GAS_MAX) break;
+      this.#blockGas += gas;
       const result = this.#receive(packet, observed);
       this.events.push(`received ${this.#received.length}: ${result}, ${packet.amount} to ${packet.to}`);
       this.#received.push({ packet, result });

@@ -4,7 +4,36 @@ import type { Mutant } from "../../../simulator/mutants/mutant.ts";
 
 const inFile = (name: string) => ({ class: "bridges", file: `modules/bridges/state/${name}.ts` }) as const;
 
+const QUEUES = { test: "modules/bridges/test/queues.test.ts" } as const;
+
 export const MUTANTS: readonly Mutant[] = [
+  {
+    ...inFile("inbox"),
+    ...QUEUES,
+    name: "expired-call-takes-gas",
+    rule: "BR14",
+    find: ' === "transfer" || block.timeMs >= packet.deadlineMs) return 0;',
+    replace: ' === "transfer") return 0;\n  if (block.timeMs >= packet.deadlineMs) return packet.gas;',
+    what: "A call that has expired counts its gas limit against the block, and holds up the packets behind it.",
+  },
+  {
+    ...inFile("outbox"),
+    ...QUEUES,
+    name: "refund-claim-frees-deposit",
+    rule: "BR15",
+    find: "!isClaimed || !context.changes.pricedBridgeQueues",
+    replace: "true",
+    what: "A refund that becomes a claim returns its deposit, so claims cost nothing.",
+  },
+  {
+    ...inFile("relay"),
+    ...QUEUES,
+    name: "relay-settles-beyond-its-work",
+    rule: "BR16",
+    find: "    if (changes.pricedWork && work.left < CLOSING_WORK) break;\n",
+    replace: "",
+    what: "A relay must apply all results, so a long backlog makes every relay fail.",
+  },
   {
     ...inFile("relay"),
     name: "refund-by-senders-clock",
@@ -45,9 +74,11 @@ export const MUTANTS: readonly Mutant[] = [
     ...inFile("relay"),
     name: "packets-before-results",
     rule: "BR4",
-    find: '  writeResults(end, "outcomes",',
-    replace: '  runPackets(end, packets);\n  writeResults(end, "outcomes",',
-    also: [{ file: inFile("relay").file, find: "  runPackets(end, packets);\n  hashResults(end);", replace: "  hashResults(end);" }],
+    find: "const isSettled = settleResults(end, update.results);",
+    replace: "const isSettled = true;",
+    also: [
+      { file: inFile("relay").file, find: "  hashResults(end);", replace: "  settleResults(end, update.results);\n  hashResults(end);" },
+    ],
     what: "A relay runs its packets before it applies its results.",
   },
   {

@@ -28,6 +28,8 @@ export function payClaim(context: BridgesContext, key: Input<"claim">): Outcome 
   if (claim === undefined) return "claimNotFound";
   if (claim.dueMs > clockOf(context).disputeMs) return "claimNotDue";
   context.bank.pay(claim);
+  // BR15.
+  if (claim.isRefund && context.changes.pricedBridgeQueues) context.tables.outbox.delete({ bridge: key.bridge, packet: claim.packet });
   const route = removeClaim(end, key.claim, claim);
   if (!route.isHome) route.held += claim.amount;
   saveRoute(end, route);

@@ -1,13 +1,14 @@
 /** Runs one packet of the peer: a transfer (BR6, BR7), a call (BR9) or a pledge (BR11). Whatever the packet holds, it gets a result. */
 
 import { encodeCallOperations, type Packet, type PacketResult } from "../../../types/bridges/packet.ts";
-import { HELD_CLAIMS_MAX } from "../../../types/bridges/terms.ts";
+import { CALL_GAS_MAX, HELD_CLAIMS_MAX } from "../../../types/bridges/terms.ts";
 import { type AccountId, ZERO_HASH } from "../../../types/ids.ts";
 import { lending } from "../../../types/lending/lending.ts";
 import { encodePayload } from "../../../types/modules/layout.ts";
 import { encodeLongOperation } from "../../../types/modules/long_operation.ts";
+import { doublingsOf } from "../../../types/modules/rows.ts";
 import { openClaim } from "./claims.ts";
-import { AMOUNT_LIMIT, type End, endOf, saveEnd } from "./context.ts";
+import { AMOUNT_LIMIT, type BridgesContext, type End, endOf, saveEnd } from "./context.ts";
 import { isCall, payeeOf } from "./outbox.ts";
 import { incomingRouteOf, type Route, saveRoute } from "./routes.ts";
 
@@ -63,7 +64,18 @@ function findRefusal({ context, record }: End, { packet, to, route }: Arrival): 
   if (!route.isHome && route.held + route.leaving + route.claimed + amount >= AMOUNT_LIMIT) return "overflow";
   if (amount <= route.level) return undefined;
   if (packet.kind !== "transfer") return "overLimit";
-  return record.heldClaims >= HELD_CLAIMS_MAX ? "tooManyClaims" : undefined;
+  // BR15: the fuller the list of held claims, the larger a transfer must be to enter it.
+  const doublings = context.changes.pricedBridgeQueues ? doublingsOf({ used: record.heldClaims, max: HELD_CLAIMS_MAX }) : 0;
+  const isDust = doublings > 0 && amount < route.size >> BigInt(24 - doublings);
+  return isDust || record.heldClaims >= HELD_CLAIMS_MAX ? "tooManyClaims" : undefined;
+}
+
+/** BR14, BR16: the gas of the operations that a packet will run. */
+export function runningGasOf({ block, remote }: BridgesContext, packet: Packet | undefined): number {
+  if (packet === undefined || packet.kind === "transfer" || block.timeMs >= packet.deadlineMs) return 0;
+  if (packet.kind === "pledge") return Math.min(CALL_GAS_MAX, remote.gasOf(postingSlotsOf(packet, 0)));
+  const gas = remote.gasOf(packet.operations);
+  return gas > packet.gas ? 0 : gas;
 }
 
 function deliver(end: End, arrival: Arrival): Verdict {
@@ -113,7 +125,11 @@ function postingOf({ context: { markets } }: End, { packet, route }: Arrival): U
   const lot = BigInt(spot.lot) * 10n ** BigInt(digits);
   const lots = packet.amount / lot;
   if (lots * lot !== packet.amount || lots >> 32n !== 0n) return undefined;
+  return postingSlotsOf(packet, Number(lots));
+}
+
+function postingSlotsOf({ subaccount, market }: Packet, lots: number): Uint8Array {
   const { post } = lending.operations;
-  const payload = encodePayload(post, { subaccount: packet.subaccount, market: packet.market, lots: Number(lots) });
+  const payload = encodePayload(post, { subaccount, market, lots });
   return encodeCallOperations(encodeLongOperation({ module: lending.id, operation: post.number, payload }));
 }

@@ -4,7 +4,7 @@ import { areCertified } from "../../../crypto/bridges/finality.ts";
 import { decoded, implement, type ModuleState, type VerifyHook } from "../../../ledger/modules/interface.ts";
 import type { Issuer } from "../../../ledger/modules/remote.ts";
 import { evidenceCodec } from "../../../types/bridges/evidence.ts";
-import { BRIDGE_ROUTES_MAX, BRIDGES_MAX } from "../../../types/bridges/terms.ts";
+import { BRIDGE_ROUTES_MAX, BRIDGES_MAX, OUTBOX_RECORDS } from "../../../types/bridges/terms.ts";
 import { disputeTimeAfter } from "../../../types/modules/dispute_time.ts";
 import { bridges } from "../api.ts";
 import { payClaim } from "./claims.ts";
@@ -17,7 +17,7 @@ import { createQueries } from "./queries.ts";
 import { relay } from "./relay.ts";
 import { openRoute, setLimit } from "./routes.ts";
 
-/** A relay settles up to 4,096 packets and runs 350, for less than 128 units each. */
+/** Before revision 1, a relay settles up to 4,096 packets and runs 350, for less than 128 units each. */
 const OPERATION_WORK_MAX = 2 ** 20;
 
 /** BR3. The three operations with evidence have the same fields. */
@@ -33,6 +33,11 @@ export const state: ModuleState = {
     const noteSuspended = (): void => {
       suspended = suspendedVouchersOf(context);
     };
+    /** BR14. */
+    const outboxOf = ({ bridge }: { readonly bridge: string }) => ({
+      used: context.tables.bridges.get({ bridge })?.records ?? 0,
+      max: OUTBOX_RECORDS,
+    });
     const issuer: Issuer = { isSuspended: (asset) => suspended.has(asset) };
     return {
       funds: fundsOf(context),
@@ -51,6 +56,7 @@ export const state: ModuleState = {
         advance: decoded(context, "advance", (input) => advance(context, input)),
         fork: decoded(context, "fork", (input) => proveFork(context, input)),
       },
+      fullness: { outbox: outboxOf, calls: outboxOf },
       verify: { relay: verify, advance: verify, fork: verify },
       queries: createQueries(context),
       callbacks: { issuer },

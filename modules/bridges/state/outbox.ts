@@ -36,11 +36,12 @@ export function send(context: BridgesContext, { bridge, asset, amount, validMs }
   if (typeof end === "string") return end;
   const { record } = end;
   const content = { ...UNUSED, ...purpose };
-  const records = recordsOf(content.operations.length);
+  const records = placesOf(context, content);
   if (record.height === 0) return "bridgeUnproven";
   if (validMs === 0 || validMs > terms.VALID_MS_MAX) return "badDeadline";
   if (content.kind === "call" && !isCall(content)) return "badCall";
-  if (record.records + records > terms.OUTBOX_RECORDS || record.openClaims >= terms.OPEN_CLAIMS_MAX) return "bridgeFull";
+  if (record.records + records > terms.OUTBOX_RECORDS) return "bridgeFull";
+  if (!context.changes.pricedBridgeQueues && record.openClaims >= terms.OPEN_CLAIMS_MAX) return "bridgeFull";
   const tokens = content.kind === "call" && amount === 0n ? NO_TOKENS : lock(end, { asset, amount, kind: content.kind });
   if (typeof tokens === "string") return tokens;
   takeFee(context, BigInt(records) * BigInt(parameters.packetFee) + BigInt(content.gas) * BigInt(parameters.gasFee));
@@ -57,6 +58,11 @@ export function send(context: BridgesContext, { bridge, asset, amount, validMs }
   context.emit.sent({ ...key, ...packet, to: payeeOf(bridge, packet) });
   context.remote.requestHeader();
   return "ok";
+}
+
+/** BR2, BR14: the records of the outbox that a packet takes. */
+function placesOf({ changes }: BridgesContext, { operations, gas }: Pick<Packet, "operations" | "gas">): number {
+  return Math.max(recordsOf(operations.length), changes.pricedBridgeQueues ? Math.ceil(gas / terms.RECORD_GAS) : 0);
 }
 
 /** Takes the tokens from the sender. Vouchers return to their issuer, which burns them. */
@@ -90,20 +96,30 @@ export function settle(end: End, result: PacketResult): void {
   const key = { bridge, packet: record.settled++ };
   const packet = outbox.get(key);
   if (packet === undefined) throw new Error("BR2: a packet stays in the outbox until it is settled");
-  outbox.delete(key);
-  record.records -= recordsOf(packet.kind === "call" ? (calls.get(key)?.operations.length ?? 0) : 0);
+  const { operations } = (packet.kind === "call" ? calls.get(key) : undefined) ?? UNUSED;
+  // BR14: a call from before the change took fewer records than it gives back. Each packet that waits still has one.
+  record.records = Math.max(record.sent - record.settled, record.records - placesOf(context, { operations, gas: packet.gas }));
   if (packet.kind === "call") calls.delete(key);
   context.emit.settled({ ...key, ...packet, to: payeeOf(bridge, packet), result });
+  const isClaimed = packet.amount > 0n && settleTokens(end, { ...packet, number: key.packet }, result);
+  // BR15: the row keeps its sender's deposit locked until the claim is paid.
+  if (!isClaimed || !context.changes.pricedBridgeQueues) outbox.delete(key);
+}
+
+/** Returns whether a refund has become a claim. */
+function settleTokens(end: End, packet: PacketFields & Readonly<Record<"asset" | "number", number>>, result: PacketResult): boolean {
   const { asset, amount, sender } = packet;
-  if (amount === 0n) return;
+  let isClaimed = false;
   const route = routeOf(end, asset) as Route;
   route.leaving -= amount;
   if (isDelivery(result)) {
     if (route.isHome) route.held += amount;
     route.deliveredTotal = BigInt.asUintN(128, route.deliveredTotal + amount);
     addToBucket(route, amount);
-  } else if (context.bank.tryPay({ to: sender, asset, amount }) !== "ok") {
-    openClaim(end, route, { to: sender, amount, packet: key.packet, isRefund: true });
+  } else if (end.context.bank.tryPay({ to: sender, asset, amount }) !== "ok") {
+    openClaim(end, route, { to: sender, amount, packet: packet.number, isRefund: true });
+    isClaimed = true;
   } else if (!route.isHome) route.held += amount;
   saveRoute(end, route);
+  return isClaimed;
 }

@@ -10,7 +10,7 @@ import type { StateRoot } from "../../../types/ids.ts";
 import { FEE_ACCOUNT } from "../../../types/transactions/transaction.ts";
 import { bridges } from "../api.ts";
 import { type BridgeError, type BridgesContext, clockOf, type End, type Input, type Outcome, runningEndOf, saveEnd } from "./context.ts";
-import { receive, wellFormed } from "./inbox.ts";
+import { receive, runningGasOf, wellFormed } from "./inbox.ts";
 import { accept, evidenceOf, findHeaderError, headerOf, isRetired, noteHighest } from "./light_client.ts";
 import { sentHeadAt, settle } from "./outbox.ts";
 import { hashResults, writeResults } from "./results.ts";
@@ -28,6 +28,11 @@ interface Update {
   readonly acknowledged: number;
 }
 
+/** BR16: what a relay charges for its evidence, and for each result and packet, beside what the kernel counts. */
+const [EVIDENCE_WORK, RESULT_WORK, PACKET_WORK] = [8_192, 40, 40];
+/** BR16: the most that a packet takes with that, and what the last result and the end of a relay need. */
+const [PACKET_WORK_MAX, CLOSING_WORK] = [96, 1_536];
+
 export function relay(context: BridgesContext, { bridge, evidence }: Input<"relay">): Outcome {
   const end = runningEndOf(context, bridge);
   if (typeof end === "string") return end;
@@ -36,20 +41,36 @@ export function relay(context: BridgesContext, { bridge, evidence }: Input<"rela
   const header = headerOf(finality);
   const error = findHeaderError(end, finality) ?? (isRetired(end, header) ? "wrongSet" : undefined);
   if (error !== undefined) return error;
+  context.work.charge(EVIDENCE_WORK);
   const update = updateOf(end, header.executedRoot, proofs);
   if (typeof update === "string") return update;
   if (!context.isVerified()) return "badCertificate";
   if (!accept(end, finality)) return "ok";
   noteHighest(end, header);
-  const packets = payForGas(context, update.packets);
-  writeResults(end, "outcomes", end.record.settled, update.results);
-  for (const code of update.results) settle(end, PACKET_RESULTS[code] as PacketResult);
+  const paid = context.changes.pricedWork ? undefined : payForGas(context, update.packets);
+  const isSettled = settleResults(end, update.results);
+  // BR4: no packet runs before all results are applied.
+  const room = isSettled ? Math.max(0, Math.floor((context.work.left - CLOSING_WORK) / PACKET_WORK_MAX)) : 0;
+  const packets = paid ?? payForGas(context, update.packets.slice(0, room));
   end.record.acknowledged = update.acknowledged;
   runPackets(end, packets);
   hashResults(end);
   saveEnd(end);
   if (packets.length + update.results.length > 0) context.remote.requestHeader();
   return "ok";
+}
+
+/** BR16: applies as many results as the relay has work for. Returns whether those were all. */
+function settleResults(end: End, results: Uint8Array): boolean {
+  const [{ work, changes }, first] = [end.context, end.record.settled];
+  for (const code of results) {
+    if (changes.pricedWork && work.left < CLOSING_WORK) break;
+    work.charge(RESULT_WORK);
+    settle(end, PACKET_RESULTS[code] as PacketResult);
+  }
+  const count = end.record.settled - first;
+  writeResults(end, "outcomes", first, results.subarray(0, count));
+  return count === results.length;
 }
 
 /** Checks the proofs against a root that is not trusted yet, and changes nothing. */
@@ -94,15 +115,15 @@ function newPacketsOf({ record }: End, proven: ProvenRecord, proofs: RelayProofs
 
 /** BR9: returns the packets whose calls still fit into this block. The relayer pays for their gas before any of them runs. */
 function payForGas(context: BridgesContext, packets: readonly Fresh[]): readonly Fresh[] {
-  const { remote, bank } = context;
+  const { remote, bank, changes } = context;
   const clock = clockOf(context);
   let [count, callGas, used] = [0, clock.callGas, 0];
   for (const { packet } of packets) {
-    if (callGas + (packet?.gas ?? 0) > BLOCK_CALL_GAS_MAX) break;
+    const gas = changes.pricedBridgeQueues ? runningGasOf(context, packet) : (packet?.gas ?? 0);
+    if (callGas + gas > BLOCK_CALL_GAS_MAX) break;
     count++;
-    if (packet?.kind !== "call") continue;
-    callGas += packet.gas;
-    used += Math.min(packet.gas, remote.gasOf(packet.operations));
+    callGas += gas;
+    used += packet?.kind === "call" ? Math.min(gas, remote.gasOf(packet.operations)) : gas;
   }
   if (callGas > clock.callGas) {
     const amount = BigInt(used) * remote.gasPrice();
@@ -118,6 +139,7 @@ function runPackets(end: End, packets: readonly Fresh[]): void {
   const first = end.record.received;
   const codes = new Uint8Array(packets.length);
   for (const [index, { packet, head }] of packets.entries()) {
+    end.context.work.charge(PACKET_WORK);
     codes[index] = PACKET_RESULTS.indexOf(receive(end, first + index, packet));
     end.record.received++;
     end.record.receivedHead = head;

@@ -134,7 +134,7 @@ t.test("MK30, MK35: a call that names a market of another shard fails; SH15: fro
       .find(({ shard, asset }) => shard === 1 && asset === VOUCHER).free;
   peer.upgrade(plannedModuleOf(revisionState.api));
   t.equal(away(), 500);
-  call(transferOf(1, 0));
+  call(transferOf(1, 0), { gas: 128 });
   t.same([outcome(), away()], ["delivered", 0]);
 });
 
