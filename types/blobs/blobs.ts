@@ -17,6 +17,8 @@ export const blobs = defineModule({
   id: 17,
   name: "blobs",
   version: 1,
+  gas: { announce: 32, certify: 1_024 },
+  hookWork: 8_192,
   needs: [namespaces],
   parameters,
   tables: {
@@ -27,7 +29,7 @@ export const blobs = defineModule({
       depth: 22,
       ordered: true,
     },
-    /** One entry, with key 0. */
+    /** Key 0 counts blobs. DA12: key 1 has the KiB that are kept as `announced`, and the first blob that counts there as `certified`. */
     counters: { key: { id: t.u8 }, value: { announced: t.u64, certified: t.u64 }, depth: 9 },
   },
   rows: { records: { deposit: true }, counters: "operator" },

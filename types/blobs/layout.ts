@@ -51,5 +51,11 @@ export const piecesOf = (validators: readonly { readonly weight: number }[]): nu
 /** How many indices a sampler draws, each uniformly below `pieces`. */
 export const sampleCountOf = (pieces: number): number => Math.ceil(SAMPLING_BITS / Math.log2(pieces / DATA_PIECES));
 
-/** The fee of an announcement. It counts the padding, which validators store too. */
-export const feeOf = (size: number, feePerKib: bigint): bigint => BigInt((pieceBytesOf(size) * DATA_PIECES) / 1_024) * feePerKib;
+/** A blob's size with its padding, which validators store too. */
+export const paddedKibOf = (size: number): number => (pieceBytesOf(size) * DATA_PIECES) / 1_024;
+
+/** The fee of an announcement. */
+export const feeOf = (size: number, feePerKib: bigint): bigint => BigInt(paddedKibOf(size)) * feePerKib;
+
+/** DA12: 56 GiB, of which each of four validators stores half. That fits the default `blobsGb`. */
+export const KEPT_KIB_MAX = 56 * 2 ** 20;

@@ -4,7 +4,6 @@ import type { Context } from "hono";
 import { wholeTreeOf } from "../../../crypto/blobs/piece_tree.ts";
 import { encodeRuns } from "../../../crypto/blobs/runs.ts";
 import type { ModuleView } from "../../../node/modules/interface.ts";
-import { bodyOf } from "../../../node/rpc/http/body.ts";
 import { badRequest, busy, failureResponse, notFound } from "../../../node/rpc/http/errors.ts";
 import { type ServedRoute, serve } from "../../../node/rpc/http/serve.ts";
 import { createBudget } from "../../../p2p/rate_limiter.ts";
@@ -15,10 +14,13 @@ import { disperse } from "./dispersal.ts";
 import { type Peers, peersOf } from "./peers.ts";
 import { gather, type Retrieved, sample } from "./retrieval.ts";
 import type { BlobService } from "./service.ts";
+import { createUploads, type Uploads } from "./uploads.ts";
 
 /** For each route. The bytes are those that a request may make this node hash, at about 3 ms a MiB. */
 export const REQUESTS_MAX = 8;
 const BYTES_PER_SECOND = 32 * 2 ** 20;
+/** Of all bodies that are still arriving. */
+const UPLOAD_BYTES_MAX = 64 * 2 ** 20;
 /** Fetching and checking the pieces of a sample costs about as much as hashing this. */
 const SAMPLE_BYTES = 512 * 1_024;
 
@@ -32,10 +34,14 @@ export function blobRoutes(view: ModuleView<BlobService>): readonly ServedRoute[
   const limitedPut = limited(view, ({ pieces, size }) => pieces * pieceBytesOf(size));
   const limitedGet = limited(view, ({ size }) => DATA_PIECES * pieceBytesOf(size));
   const limitedSample = limited(view, () => SAMPLE_BYTES);
+  const uploads = createUploads(UPLOAD_BYTES_MAX);
   return [
     serve(putRoute, async ({ number }, context) => {
       await view.service?.untilAnnounced(number);
-      return await limitedPut(number, (call) => put(call, context));
+      const found = findBlob(view, number);
+      // A request takes its place and its bytes of the budget only once its body is here.
+      const body = found instanceof Response ? found : await piecesIn(context, found, uploads);
+      return body instanceof Response ? body : await limitedPut(number, (call) => put(call, body));
     }),
     serve(getRoute, ({ number }) =>
       limitedGet(number, async ({ blob, peers }) => responseOf(blob, await gather(blob, peers.holders(blob)))),
@@ -51,36 +57,52 @@ export function blobRoutes(view: ModuleView<BlobService>): readonly ServedRoute[
   ];
 }
 
+function findBlob({ service }: ModuleView<BlobService>, number: number): Omit<Call, "peers"> | Response {
+  const blob = service?.chain.blobOf(number);
+  if (service !== undefined && blob !== undefined) return { blob, service };
+  const isOver = number <= (service?.chain.announced() ?? 0);
+  if (isOver) return failureResponse(notFound(`the time of blob ${number} is over`, "validators no longer keep its pieces"));
+  return failureResponse(notFound(`this node knows no blob ${number}`, "announce it first, or ask a node that has caught up"));
+}
+
 /** Returns a function that finds the blob, and runs the handler if the route has room for it. */
 function limited(view: ModuleView<BlobService>, bytesOf: (blob: Blob) => number) {
   const budget = createBudget({ perSecond: BYTES_PER_SECOND, nowMs: performance.now() });
   let running = 0;
   return async <T>(number: number, handle: (call: Call) => Promise<T>): Promise<T | Response> => {
-    const { service, core } = view;
-    const blob = service?.chain.blobOf(number);
-    if (service === undefined || blob === undefined) {
-      const isOver = number <= (service?.chain.announced() ?? 0);
-      if (isOver) return failureResponse(notFound(`the time of blob ${number} is over`, "validators no longer keep its pieces"));
-      return failureResponse(notFound(`this node knows no blob ${number}`, "announce it first, or ask a node that has caught up"));
-    }
+    const found = findBlob(view, number);
+    if (found instanceof Response) return found;
+    const { blob, service } = found;
     const retryAfterMs = budget.waitMs(performance.now());
     if (retryAfterMs > 0 || running >= REQUESTS_MAX)
       return failureResponse({ ...busy("this node is handling too many blobs"), retryAfterMs: Math.max(100, retryAfterMs) });
     budget.spend(bytesOf(blob), performance.now());
     running++;
-    return await handle({ blob, service, peers: peersOf(core, service) }).finally(() => running--);
+    return await handle({ blob, service, peers: peersOf(view.core, service) }).finally(() => running--);
   };
 }
 
-async function put({ blob, service: { chain, bls }, peers }: Call, context: Context): Promise<Response | { certificate: Uint8Array }> {
-  const { number, pieces, size } = blob;
-  const bytes = pieces * pieceBytesOf(size);
-  const advice = `send all ${pieces} pieces of ${pieceBytesOf(size)} bytes, as the SDK encodes them`;
-  const body = await bodyOf(context, bytes);
-  if (body instanceof Response) return body.status === 413 ? refusal(413, "tooLarge", `the body exceeds ${bytes} bytes`, advice) : body;
-  const tree = body.length === bytes ? wholeTreeOf(blob, body) : undefined;
-  if (tree?.root !== blob.root) return refusal(422, "wrongPieces", `these are not the pieces of blob ${number}`, advice);
-  if (hasLapsed(blob, chain)) return refusal(422, "tooLate", `the time to certify blob ${number} has passed`, "announce it again");
+const adviceOf = ({ pieces, size }: Blob): string => `send all ${pieces} pieces of ${pieceBytesOf(size)} bytes, as the SDK encodes them`;
+const wrongPieces = (blob: Blob): Response =>
+  refusal(422, "wrongPieces", `these are not the pieces of blob ${blob.number}`, adviceOf(blob));
+const tooLate = ({ number }: Blob): Response =>
+  refusal(422, "tooLate", `the time to certify blob ${number} has passed`, "announce it again");
+
+/** The request's body, if it has the length of all pieces. */
+async function piecesIn({ req }: Context, { blob, service }: Omit<Call, "peers">, uploads: Uploads): Promise<Uint8Array | Response> {
+  if (hasLapsed(blob, service.chain)) return tooLate(blob);
+  const bytes = blob.pieces * pieceBytesOf(blob.size);
+  const body = Number(req.header("content-length") ?? 0) > bytes ? "tooLarge" : await uploads.read(req.raw.body, bytes);
+  if (body === "tooLarge") return refusal(413, "tooLarge", `the body exceeds ${bytes} bytes`, adviceOf(blob));
+  if (body === "dropped") return failureResponse(busy("this node is receiving too many blobs, and this one was the oldest"));
+  if (body === "broken") return failureResponse(badRequest("the connection ended before the body was complete", "send the request again"));
+  return body.length === bytes ? body : wrongPieces(blob);
+}
+
+async function put({ blob, service: { chain, bls }, peers }: Call, body: Uint8Array): Promise<Response | { certificate: Uint8Array }> {
+  const tree = wholeTreeOf(blob, body);
+  if (tree?.root !== blob.root) return wrongPieces(blob);
+  if (hasLapsed(blob, chain)) return tooLate(blob);
   const set = chain.setOf(blob.epoch);
   if (set === undefined) return failureResponse(busy(`this node does not know the validators of epoch ${blob.epoch} yet`));
   const result = await disperse({ chainId: chain.chainId, blob, tree, set, bls, peers });

@@ -1,5 +1,5 @@
-/** The model of blobs. It shares only the declaration and the codec of validator sets with `state/`: it has its own arithmetic and bytes,
- *  and looks for expired records in a list of the whole table. */
+/** The model of blobs. It shares only the declaration and the codec of validator sets with `state/`: it has its own arithmetic and bytes.
+ *  Its hook must count the same work, since that enters the price of gas (GW9). */
 
 import { Buffer } from "node:buffer";
 import { validatorSetContext } from "../../../crypto/hashes.ts";
@@ -13,6 +13,8 @@ type Context = ModuleContext<typeof blobs> & { readonly namespaces: NamespaceSer
 
 const [ANNOUNCEMENT_AT, SIGNERS_AT, SIGNATURE_AT, SET_AT] = [48, 204, 220, 316];
 const weightOf = (validators: readonly Validator[]): bigint => validators.reduce((sum, { weight }) => sum + BigInt(weight), 0n);
+
+const kibOf = (size: number): number => [64, 128, 256, 512].find((kib) => size <= 1_024 * kib) ?? 1_024;
 
 function modelPieces(validators: readonly Validator[]): number {
   const total = weightOf(validators);
@@ -42,7 +44,7 @@ function announceOf(context: Context) {
     if (input.epoch !== set.epoch) return "wrongEpoch";
     const access = context.namespaces.access(input.name, sender.id);
     if (access !== "ok") return access;
-    const fee = BigInt([64, 128, 256, 512].find((kib) => input.size <= 1_024 * kib) ?? 1_024) * parameters.feePerKib;
+    const fee = BigInt(kibOf(input.size)) * parameters.feePerKib;
     if (fee >> 128n > 0n) return "insufficientFunds";
     bank.take({ amount: fee });
     const { announced = 0, certified = 0 } = tables.counters.get({ id: 0 }) ?? {};
@@ -50,6 +52,10 @@ function announceOf(context: Context) {
     const added = { sender: sender.id, validators: hash, pieces: modelPieces(set.validators), isCertified: false };
     tables.counters.put({ id: 0 }, { announced: number, certified });
     tables.records.put({ number }, { ...input, ...added, certifyByMs, keptUntilMs: certifyByMs + parameters.keepMs });
+    if (context.changes.pricedBlobSpace) {
+      const space = tables.counters.get({ id: 1 }) ?? { announced: 0, certified: number };
+      tables.counters.put({ id: 1 }, { ...space, announced: space.announced + kibOf(input.size) });
+    }
     emit.announced({ ...input, number, fee, sender: sender.id });
     return "ok";
   });
@@ -99,12 +105,18 @@ export const model = implement(blobs, (context: Context) => ({
       return bls.verifyAggregate(keys, bytes.subarray(0, SIGNERS_AT), bytes.subarray(SIGNATURE_AT, SET_AT));
     },
   },
+  fullness: { records: () => ({ used: context.tables.counters.get({ id: 1 })?.announced ?? 0, max: 58_720_256 }) },
   queries: { status: () => undefined },
   beginBlock({ timeMs }) {
-    const { records } = context.tables;
-    for (const { key, value } of records.list({ limit: 1_000 }).entries) {
-      if (value.keptUntilMs > timeMs) break;
+    const { records, counters } = context.tables;
+    while (context.work.canStep) {
+      const { key, value } = records.list({ limit: 1 }).entries[0] ?? {};
+      if (key === undefined || value === undefined || value.keptUntilMs > timeMs) break;
+      context.work.charge(16);
       records.delete(key);
+      const space = context.changes.pricedBlobSpace ? counters.get({ id: 1 }) : undefined;
+      if (space !== undefined && space.certified <= key.number)
+        counters.put({ id: 1 }, { ...space, announced: space.announced - kibOf(value.size) });
     }
   },
 }));

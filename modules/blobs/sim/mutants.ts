@@ -9,6 +9,14 @@ const NODE = { class: "blobs", test: "modules/blobs/test/node.test.ts" } as cons
 
 export const MUTANTS: readonly Mutant[] = [
   {
+    ...STATE,
+    name: "blob-space-without-padding",
+    rule: "DA12",
+    find: "{ number, kib: paddedKibOf(size) }",
+    replace: "{ number, kib: Math.ceil(size / 1_024) }",
+    what: "An announcement counts its size without the padding that validators store.",
+  },
+  {
     ...SIMULATED,
     file: HOLDER,
     name: "pieces-signed-before-synced",

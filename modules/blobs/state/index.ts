@@ -3,7 +3,7 @@
 import { validatorSetContext } from "../../../crypto/hashes.ts";
 import { decoded, implement, type ModuleContext, type ValuesOf } from "../../../ledger/modules/interface.ts";
 import { blobSigningBytes, decodeCertificate, encodeAnnouncement } from "../../../types/blobs/announcement.ts";
-import { BLOB_BYTES_MAX, feeOf, piecesOf, VALIDATORS_MIN } from "../../../types/blobs/layout.ts";
+import { BLOB_BYTES_MAX, feeOf, KEPT_KIB_MAX, paddedKibOf, piecesOf, VALIDATORS_MIN } from "../../../types/blobs/layout.ts";
 import { bytesEqual } from "../../../types/bytes.ts";
 import type { BlsSuite } from "../../../types/suites.ts";
 import { isQuorum, Signers, totalWeightOf, weightOfSigners } from "../../../types/votes/validator_set.ts";
@@ -15,9 +15,13 @@ type Context = ModuleContext<typeof blobs> & { readonly namespaces: NamespaceSer
 const COUNTERS = { id: 0 };
 /** In one block. */
 const DELETIONS_MAX = 1_024;
+/** DA13: for a deletion, beside what the tables count. */
+const DELETION_WORK = 16;
+/** DA12: the entry of `counters` for the space that is kept. */
+const SPACE = { id: 1 };
 
 export const state = implement(blobs, (context: Context) => {
-  const { tables, parameters } = context;
+  const { tables, parameters, work } = context;
   return {
     // MK50: the fees of blobs are burnt.
     funds: { liabilities: () => [], keepsFees: true },
@@ -25,6 +29,7 @@ export const state = implement(blobs, (context: Context) => {
       announce: decoded(context, "announce", (input) => announce(context, input)),
       certify: decoded(context, "certify", ({ certificate }) => certify(context, certificate)),
     },
+    fullness: { records: () => ({ used: tables.counters.get(SPACE)?.announced ?? 0, max: KEPT_KIB_MAX }) },
     verify: {
       certify(words, at, bls) {
         const input = blobs.operations.certify.decode(new Uint8Array(words.buffer, words.byteOffset, words.byteLength), 4 * at);
@@ -39,10 +44,12 @@ export const state = implement(blobs, (context: Context) => {
       },
     },
     beginBlock({ timeMs }) {
-      for (let count = 0; count < DELETIONS_MAX; count++) {
+      for (let count = 0; count < DELETIONS_MAX && work.canStep; count++) {
         const [oldest] = tables.records.list({ limit: 1 }).entries;
         if (oldest === undefined || timeMs < oldest.value.keptUntilMs) return;
+        work.charge(DELETION_WORK);
         tables.records.delete(oldest.key);
+        countSpace(context, { ...oldest.key, kib: -paddedKibOf(oldest.value.size) });
       }
     },
   };
@@ -59,6 +66,13 @@ function isSignedByQuorum(bytes: Uint8Array, bls: Pick<BlsSuite, "verifyAggregat
 }
 
 const countersOf = ({ tables }: Context) => tables.counters.get(COUNTERS) ?? { announced: 0, certified: 0 };
+
+/** DA12. Blobs from before the change were never added, so they are not subtracted. */
+function countSpace({ tables, changes }: Context, { number, kib }: Readonly<Record<"number" | "kib", number>>): void {
+  if (!changes.pricedBlobSpace) return;
+  const { announced: kept = 0, certified: first = kib > 0 ? number : number + 1 } = tables.counters.get(SPACE) ?? {};
+  if (number >= first) tables.counters.put(SPACE, { announced: kept + kib, certified: first });
+}
 
 function announce(context: Context, input: ValuesOf<typeof blobs.operations.announce>) {
   const { tables, bank, block, emit, parameters } = context;
@@ -78,6 +92,7 @@ function announce(context: Context, input: ValuesOf<typeof blobs.operations.anno
   const times = { certifyByMs, keptUntilMs: certifyByMs + parameters.keepMs };
   tables.counters.put(COUNTERS, { ...counters, announced: number });
   tables.records.put({ number }, { ...input, ...times, sender, validators, pieces: piecesOf(set.validators), isCertified: false });
+  countSpace(context, { number, kib: paddedKibOf(size) });
   emit.announced({ ...input, number, sender, fee });
   return "ok";
 }

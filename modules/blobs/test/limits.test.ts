@@ -1,0 +1,109 @@
+/** The price of the validators' space, the work of deleting records, and the limits of uploads. */
+
+import { setImmediate as nextTurn } from "node:timers/promises";
+import { Hono } from "hono";
+import t from "tap";
+import { plannedModuleOf } from "../../../crypto/table_proof.ts";
+import { mountRoutes } from "../../../node/rpc/http/serve.ts";
+import { BLOB_BYTES_MAX, KEPT_KIB_MAX } from "../../../types/blobs/layout.ts";
+import { putRoute } from "../../../types/blobs/routes.ts";
+import { ANYBODY, namespaces } from "../../../types/namespaces/namespaces.ts";
+import { activeOf, idOf, MarginWorld } from "../../margin/sim/world.ts";
+import { state as namespacesState } from "../../namespaces/state/index.ts";
+import { slotsOf } from "../../oracles/sim/slots.ts";
+import { revision } from "../../revision/api.ts";
+import { state as revisionState } from "../../revision/state/index.ts";
+import { blobs } from "../api.ts";
+import { blobRoutes, REQUESTS_MAX } from "../node/routes.ts";
+import { createUploads } from "../node/uploads.ts";
+import { model } from "../sim/model.ts";
+import { state } from "../state/index.ts";
+
+const ZERO = "0".repeat(64);
+const FOUR = { hash: ZERO, set: { epoch: 0, validators: new Array(4).fill({ weight: 1 }) } };
+const announcement = (size) => slotsOf(blobs, "announce", { name: "a", root: ZERO, size, epoch: 0 });
+
+/** A chain at revision 0, on which the module sees four validators. `edits` of its tables run after the next block. */
+function openWorld(implementation) {
+  const edits = [];
+  const create = (context) => ({
+    ...implementation.create(Object.create(context, { validators: { value: () => FOUR } })),
+    afterBlock: () => void edits.splice(0).map((edit) => edit(context.tables)),
+  });
+  const own = { state: { ...implementation, create }, parameters: { feePerKib: 0n, certifyMs: 500, keepMs: 500 } };
+  const world = new MarginWorld({ later: [{ state: namespacesState, parameters: { deposit: 0n } }, own, { state: revisionState }] });
+  world.must(["alice", slotsOf(namespaces, "open", { name: "a", writer: ANYBODY })]);
+  return {
+    world,
+    edits,
+    raise: () => world.upgrade(plannedModuleOf(revision, { recordDeposit: 1n, recordsMax: 0 })),
+    kept: () => activeOf(world.ledger, blobs).tables.counters.get({ id: 1 })?.announced,
+    locked: () => activeOf(world.ledger, revision).tables.depositors.get({ account: idOf("alice") })?.amount ?? 0n,
+  };
+}
+
+t.test("DA12: the deposit rises with the bytes that are kept, and blobs from before the raise do not count", async (t) => {
+  for (const implementation of [state, model]) {
+    const { world, edits, raise, kept, locked } = openWorld(implementation);
+    world.must(["alice", announcement(BLOB_BYTES_MAX)]);
+    t.equal(kept(), undefined);
+    raise();
+    world.must(["alice", announcement(1), announcement(BLOB_BYTES_MAX)]);
+    t.same([kept(), locked()], [64 + 1_024, 4n]);
+    world.run([], 1_000);
+    t.same([kept(), locked()], [0, 0n]);
+    edits.push(({ counters }) => counters.put({ id: 1 }, { announced: KEPT_KIB_MAX / 2 - 1, certified: 2 }));
+    world.run();
+    world.must(["alice", announcement(1), announcement(1)]);
+    t.equal(locked(), 2n + 4n);
+  }
+});
+
+t.test("DA13: deleting stops at the hooks' work, and goes on in the next block", async (t) => {
+  const { world, raise, kept } = openWorld(state);
+  raise();
+  world.must(["alice", ...new Array(400).fill(announcement(1))]);
+  world.run([], 1_000);
+  t.ok(kept() > 0 && kept() < 200 * 64, `${kept()} KiB are left`);
+  t.ok(world.ledger.query("work").hooks.blobs < blobs.costs.hookWork + 64);
+  world.run();
+  t.equal(kept(), 0);
+});
+
+t.test("DA10: requests without a body take no place, and a lapsed blob is refused before its body", async (t) => {
+  const blobOf = (number) => ({ number, root: ZERO, size: 1, pieces: 2_048, epoch: 0, isCertified: false, certifyByMs: number });
+  const service = { untilAnnounced: async () => {}, chain: { blobOf, announced: () => 9, timeMs: () => 1 } };
+  const app = new Hono();
+  mountRoutes(app, blobRoutes({ service, core: {} }));
+  const options = { method: putRoute.method, headers: { "content-type": "application/octet-stream" }, duplex: "half" };
+  const put = async (number, body) => (await app.request(`${putRoute.path}?number=${number}`, { ...options, body })).text();
+  const controllers = [];
+  const idle = () => new ReadableStream({ start: (controller) => void controllers.push(controller) });
+  const waiting = Array.from({ length: 2 * REQUESTS_MAX }, () => put(2, idle()));
+  await nextTurn();
+  t.match(await put(3, new Uint8Array(2_048 * 64)), /wrongPieces/);
+  t.match(await put(3, new Uint8Array(2_048 * 64 + 1)), /tooLarge/);
+  t.match(await put(1, idle()), /tooLate/);
+  for (const controller of controllers) controller.error(new Error("reset"));
+  for (const text of await Promise.all(waiting)) t.match(text, /the connection ended/);
+});
+
+t.test("DA10: beyond the bound on memory, the oldest body that is still arriving is dropped", async (t) => {
+  const uploads = createUploads(10);
+  async function begin(length) {
+    const started = Promise.withResolvers();
+    const result = uploads.read(new ReadableStream({ start: started.resolve }), 8);
+    const controller = await started.promise;
+    controller.enqueue(new Uint8Array(length));
+    await nextTurn();
+    function end() {
+      controller.close();
+      return result;
+    }
+    return { end, result };
+  }
+  const [first, second, third] = [await begin(4), await begin(4), await begin(4)];
+  t.same([await first.result, await second.end()], ["dropped", new Uint8Array(4)]);
+  const fourth = await begin(6);
+  t.same([await third.end(), await fourth.end(), await first.end()], [new Uint8Array(4), new Uint8Array(6), "dropped"]);
+});
