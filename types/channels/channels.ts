@@ -36,6 +36,16 @@ export const channels = defineModule({
   id: 20,
   name: "channels",
   version: 1,
+  gas: {
+    channelOpen: 32,
+    channelJoin: 24,
+    channelDeposit: 24,
+    channelClose: 16,
+    channelSubmit: 64,
+    channelSubmitQuote: 64,
+    channelSettle: 24,
+    channelCollect: 32,
+  },
   /** `deposit` is what a channel locks of its client's fee asset until all is collected. */
   parameters: { deposit: t.u128, periodMsMin: t.u64 },
   tables: {

@@ -3,11 +3,13 @@
 import type { ChannelChain, ChannelPorts } from "../../../client/channels/ports.ts";
 import { recordsOf } from "../../../client/channels/records.ts";
 import type { Client } from "../../../client/modules/client.ts";
+import { costsIn } from "../../../types/modules/costs.ts";
+import { channels } from "../api.ts";
 
 /** For each channel. */
 const MOVES = 20;
-/** Of the longest move. */
-const SLOTS = 4;
+/** CH11: of the most expensive move. It counts before revision 1 too, since a channel may outlive the raise. */
+const MOVE_GAS = Math.max(...Object.values(costsIn(channels).gas));
 
 /** The chain of `ports`, which does not send a joining that would break into the reserve. */
 export function keepingFees(client: Client, ports: ChannelPorts, assets: readonly [number, number]): ChannelChain {
@@ -23,7 +25,7 @@ export function keepingFees(client: Client, ports: ChannelPorts, assets: readonl
       const count = (await recordsOf(ports, "provider").channels()).length;
       const amount = (assets[0] === feeAsset ? move.input.amount0 : 0n) + (assets[1] === feeAsset ? move.input.amount1 : 0n);
       locking += amount;
-      const needed = locking + BigInt(count * MOVES) * BigInt(feePerTransaction + SLOTS * feePerOperation);
+      const needed = locking + BigInt(count * MOVES) * BigInt(feePerTransaction + MOVE_GAS * feePerOperation);
       try {
         const { units, cold } = await client.balance();
         return units + (cold?.units ?? 0n) < needed ? ["too little would be left for fees"] : await chain.send(moves, options);

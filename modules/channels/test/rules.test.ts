@@ -3,12 +3,16 @@
 import t from "tap";
 import { closeAccount, openAccount } from "../../../client/operations.ts";
 import { decodeNet, encodeNet, stateHashOf, stateSigningBytes, ZEROS } from "../../../crypto/channel_state.ts";
+import { openModuleChain } from "../../../ledger/modules/test_chain.ts";
+import { NATIVE_ROUTINES } from "../../../test/support/native_routines.ts";
 import { toHex } from "../../../types/bytes.ts";
 import { slotsOf } from "../../oracles/sim/slots.ts";
+import { state as revisionState } from "../../revision/state/index.ts";
 import { postedOf } from "../../settlement/sim/follower.ts";
 import { channels } from "../api.ts";
 import { nativeSuite as suite } from "../commands/services.ts";
 import { FUNDS, openLedger, RECORD_DEPOSIT, recordOf, TERMS } from "../sim/ledger_chain.ts";
+import { state } from "../state/index.ts";
 
 const SEEDS = [1, 2].map((byte) => new Uint8Array(32).fill(byte));
 const [clientKey, providerKey] = SEEDS.map((seed) => toHex(suite.publicKeyOf(seed)));
@@ -148,4 +152,18 @@ t.test("CH6: an overdrawn state pays at most the total, and a closed account hol
   chain.send("provider", [openAccount({ account: chain.account("provider"), asset: 3 })]);
   t.same([client.channelCollect(ONE), client.channelCollect(ONE)], ["ok", "channelNotFound"]);
   t.same([gainOf("provider"), chain.balanceOf("client")], [[-100n, 1_000n - FUNDS], 1_000_000n]);
+});
+
+t.test("CH11: a false state counts its signatures, so a transaction of many pays for each", async (t) => {
+  const revision = { state: revisionState, parameters: { recordDeposit: 0n, recordsMax: 0 } };
+  const chain = openModuleChain([revision, { state, parameters: { deposit: 1n, periodMsMin: 1 } }], NATIVE_ROUTINES);
+  const terms = { provider: chain.account("provider"), clientKey, providerKey, asset0: 1, asset1: 1, periodMs: 1 };
+  chain.as("client").channelOpen({ ...terms, amount0: 1n, amount1: 1n });
+  chain.as("provider").channelJoin({ ...ONE, amount0: 1n, amount1: 1n });
+  const fields = { ...ONE, version: 2, hash: ZEROS, isFinal: false };
+  const signature = suite.signerOf(SEEDS[0])(stateSigningBytes(chain.ledger.chainId, { ...fields, expiryMs: 0 }));
+  const slots = slotsOf(channels, "channelSubmit", { ...fields, clientSignature: signature, providerSignature: signature });
+  t.equal(chain.send("client", new Array(10).fill(slots).flat()), "badStateSignature");
+  const work = chain.ledger.query("work").transactions[0];
+  t.ok(work > 10 * 2 * 64 && work < 10 * 4 * channels.costs.gas.channelSubmit, `${work} work is under half of the allowance`);
 });

@@ -59,6 +59,7 @@ export const model = implement(namespaces, (context) => {
         return "ok";
       }),
       sequence: decoded(context, "sequence", (input) => {
+        context.work.charge(Math.ceil(input.parts.length / 32));
         const parts = modelParts(input.parts);
         if (parts === undefined) return "badParts";
         const refused = parts.map(({ name }) => logs.get({ name })?.writer ?? "").find((writer) => writer !== ZERO && writer !== sender.id);

@@ -12,6 +12,9 @@ import type { NamespaceService } from "./service.ts";
 type Context = ModuleContext<typeof namespaces>;
 type NewEntry = Omit<ValuesOf<typeof namespaces.events.appended>, "index" | "previous">;
 
+/** SQ9: hashing the data. */
+const BYTES_PER_WORK = 32;
+
 export const state = implement(namespaces, (context) => {
   const { tables, bank, block, emit, sender, parameters } = context;
   return {
@@ -27,6 +30,7 @@ export const state = implement(namespaces, (context) => {
         return "ok";
       }),
       sequence: decoded(context, "sequence", (input) => {
+        context.work.charge(input.parts.length / BYTES_PER_WORK);
         const parts = decodeParts(input.parts)?.map(({ name, data }) => ({ name, data, dataHash: dataHashOf(data) }));
         if (parts === undefined) return "badParts";
         const shared = { sender: sender.id, bundleHash: bundleHashOf(parts) };

@@ -12,6 +12,7 @@ import { ANYBODY } from "../../../types/namespaces/namespaces.ts";
 import { DATA_BYTES_MAX, decodeParts, encodeParts } from "../../../types/namespaces/parts.ts";
 import { t as schema } from "../../../types/schema/index.ts";
 import { slotsOf } from "../../oracles/sim/slots.ts";
+import { state as revisionState } from "../../revision/state/index.ts";
 import { namespaces } from "../api.ts";
 import { model, modelParts } from "../sim/model.ts";
 import { state } from "../state/index.ts";
@@ -111,4 +112,17 @@ t.test("MK26: a payload ends with its trailing field, which only an operation ma
     t.throws(() => declare(sections), /can only be the last field of an operation/);
   t.notSame(declare({ operations: { note: { data } } }).bytes, declare({ operations: { note: { data: schema.bytes(300) } } }).bytes);
   t.same(declarationFromJson(JSON.parse(JSON.stringify(declarationToJson(namespaces)))).api.bytes, namespaces.bytes);
+});
+
+t.test("SQ9: a sequence counts its bytes, and the largest ones fit their gas", async (t) => {
+  const revision = { state: revisionState, parameters: { recordDeposit: 0n, recordsMax: 0 } };
+  for (const implementation of [state, model]) {
+    const chain = openModuleChain([revision, { state: implementation, parameters: { deposit: 1n } }]);
+    chain.as("ada").open({ name: "a", writer: ANYBODY });
+    for (const size of [0, 400, DATA_BYTES_MAX / 16]) {
+      const parts = encodeParts(new Array(16).fill(part("a", size)));
+      t.equal(chain.as("ada").sequence({ parts }), "ok");
+      t.ok(chain.ledger.query("work").transactions[0] > parts.length / 32);
+    }
+  }
 });
