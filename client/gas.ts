@@ -69,5 +69,5 @@ export async function withGas(
     const estimate = await estimateGas(request);
     extra = estimate.ok ? extraGasOf(estimate.value) : Math.max(0, gasIfWatched - gas);
   }
-  return extra === 0 ? operations : [...operations, gasSlot(extra)];
+  return extra === 0 ? operations : [...operations, gasSlot(Math.min(extra, SLOT_GAS_MAX))];
 }

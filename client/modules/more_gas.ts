@@ -26,9 +26,12 @@ export async function sendWithGas(sending: Sending): Promise<OperationResult> {
   const { session, slots, options } = sending;
   const isFeeFixed = (options.fee ?? session.options.fee ?? "advised") !== "advised";
   const mayRepeat = options.nonce === undefined && options.urgent !== true && !isFeeFixed && canTakeGasSlot(slots, { isSealed: true });
-  let result = await sending.send(slots);
+  let sent = await sending.send(slots);
   for (let repeats = 0; ; repeats++) {
-    if (result.type !== "executed" || result.ok || !result.status.operationCodes.includes(MODULE_CODES.workExceeded)) return result;
+    if (!lacksWork(sent)) return sent;
+    // A node that only claims the failure could read a sealed content from the estimate, or have the operations run twice.
+    const result: OperationResult = sent.proven === "none" ? await sending.prove() : sent;
+    if (!lacksWork(result)) return result;
     const codes = result.status.operationCodes;
     const undone = slots.filter(({ kind }, at) => kind !== GAS_KIND && codes[at] !== OPERATION_CODES.ok);
     const estimate = await estimateAt(session, undone, options.signal);
@@ -36,17 +39,15 @@ export async function sendWithGas(sending: Sending): Promise<OperationResult> {
     if (estimate === undefined || extra === 0) return result;
     const needs = `The operations that failed need ${estimate.isComplete ? "" : "more than "}${estimate.gasNeeded} gas, and have ${estimate.gas}.`;
     const advice = `${needs} ${estimate.isComplete ? `Send them again with gasSlot(${extra}) as the last operation.` : "Split them."}`;
-    if (!mayRepeat || !estimate.isComplete || undone.length < slots.length || repeats === REPEATS_MAX) return { ...result, advice };
-    // A node that only claims the failure could have the operations run twice.
-    const proven: OperationResult = result.proven === "result" ? result : await sending.prove();
-    if (proven.type !== "executed" || proven.ok) return proven;
-    const hasNoneRun = slots.every((_, at) => proven.status.operationCodes[at] !== OPERATION_CODES.ok);
-    if (proven.proven !== "result" || !hasNoneRun) return { ...proven, advice };
-    const again = await sending.send([...slots, gasSlot(extra)]);
-    result = again.type === "notSent" ? { ...proven, advice: `${advice} That was not possible (${again.reason}).` } : again;
-    if (again.type === "notSent") return result;
+    const hasNoneRun = result.proven === "result" && undone.length === slots.length;
+    if (!mayRepeat || !estimate.isComplete || !hasNoneRun || repeats === REPEATS_MAX) return { ...result, advice };
+    sent = await sending.send([...slots, gasSlot(extra)]);
+    if (sent.type === "notSent") return { ...result, advice: `${advice} That was not possible (${sent.reason}).` };
   }
 }
+
+const lacksWork = (result: OperationResult): result is Extract<OperationResult, { type: "executed"; ok: false }> =>
+  result.type === "executed" && !result.ok && result.status.operationCodes.includes(MODULE_CODES.workExceeded);
 
 /** A transaction that was executed is public, so this reveals nothing. Undefined: no node has given an estimate. */
 async function estimateAt({ nodes, signer }: Session, operations: readonly Operation[], signal: AbortSignal | undefined) {

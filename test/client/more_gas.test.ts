@@ -25,6 +25,7 @@ t.test("GW12: before sending, a node is asked only about open batches that may n
     ["the caller's own gas slot", [...payments(10), gasSlot(5)], {}, [5, 0]],
     ["a sealed batch that can be sent again", linked(payments(10)), { isSealed: true }, [undefined, 0]],
     ["a sealed batch of which a part could run", payments(10), { isSealed: true }, [27, 0]],
+    ["a false quote", payments(10), { isSealed: true, quote: { ...quote, work: { perMovement: 2 ** 40 } } }, [65_535, 0]],
     ["a sealed batch that is sent once", linked(payments(10)), { isSealed: true, isSentOnce: true }, [27, 0]],
   ];
   for (const [what, operations, how, wanted] of cases) {
@@ -56,4 +57,13 @@ t.test("GW12: operations are sent again only if it is proven that none of them r
     t.same([result.ok, sent], wanted, what);
     if (!result.ok) t.match(result.advice, /need 40 gas, and have 10\. Send them again with gasSlot\(40\)/);
   }
+});
+
+t.test("GW12: a node that only claims the failure is not shown the operations, which may still be sealed", async (t) => {
+  const asked = [];
+  const nodes = { ask: (question) => question({ rpc: rpcOf(asked), chain: { chainId: ID } }) };
+  const session = { options: {}, signer: { id: ID }, nodes };
+  const unproven = { type: "unfinished", ok: false, reason: "unproven" };
+  const [send, prove] = [async () => executed([LINKED, EXCEEDED], "none"), async () => unproven];
+  t.same([await sendWithGas({ session, slots: linked(payments(2)), options: {}, send, prove }), asked], [unproven, []]);
 });
