@@ -2,15 +2,24 @@
  *  changed. Never edit an entry here: a release only adds some. */
 
 import t from "tap";
+import { sha256 } from "../../../crypto/hashes.ts";
 import { declarationHashOf } from "../../../crypto/table_proof.ts";
 import { withAllVersions } from "../../../ledger/upgrades/known_modules.ts";
 import { MODULES } from "../../../test/support/modules.ts";
+import { toHex } from "../../../types/bytes.ts";
+import { declaredWeightsOf } from "../../../types/fees/gas.ts";
+import { defineModule } from "../../../types/modules/declaration.ts";
+import { rowRuleOf } from "../../../types/modules/rows.ts";
 import { CHANGES, changesOf, LATEST_REVISION, openAt } from "../../../types/revisions.ts";
+import { t as field } from "../../../types/schema/index.ts";
 
 /** By revision, the changes in force. */
 const RELEASED_REVISIONS = [[]];
 
-/** No release has it, so its changes and its declaration may still grow. A release moves it into the other two lists. */
+/** By revision, then by module and version: `costsHashOf`. No costs count at revision 0. */
+const RELEASED_COSTS = [{}];
+
+/** No release has it, so its changes, costs and declaration may still change. A release moves it into the other three lists. */
 const OPEN_REVISION = 1;
 
 /** By module and version. */
@@ -57,4 +66,39 @@ t.test("RV6: a released revision has the changes that it was released with", asy
 t.test("RV5: every released declaration is still there, with its hash", async (t) => {
   const present = withAllVersions(MODULES).map(({ api }) => [`${api.name} ${api.version}`, declarationHashOf(api)]);
   t.hasStrict(Object.fromEntries(present), RELEASED_DECLARATIONS);
+});
+
+/** Covers all that results depend on outside the declaration's hash, with the defaults filled in. The kernel's gas is a part of each. */
+function costsHashOf(api) {
+  const rows = Object.values(api.tables).map((table) => rowRuleOf(api, table) ?? null);
+  const costs = [declaredWeightsOf([api]), rows, api.costs.hookWork ?? null, api.costs.hasCache];
+  return toHex(sha256(new TextEncoder().encode(JSON.stringify(costs)))).slice(0, 16);
+}
+
+t.test("RV6: the modules of a released revision have the gas and the rows that they were released with", async (t) => {
+  const present = Object.fromEntries(withAllVersions(MODULES).map(({ api }) => [`${api.name} ${api.version}`, costsHashOf(api)]));
+  t.equal(RELEASED_COSTS.length, OPEN_REVISION, "every revision below the open one is pinned", { present });
+  for (const pinned of RELEASED_COSTS.slice(1)) t.hasStrict(present, pinned);
+  if (OPEN_REVISION > 1) t.hasOwnProps(RELEASED_COSTS.at(-1), Object.keys(RELEASED_DECLARATIONS), "no module is left out");
+});
+
+t.test("RV6: each declared cost changes the pinned hash, and writing out a default does not", async (t) => {
+  const base = {
+    id: 200,
+    name: "some",
+    version: 1,
+    operations: { add: {} },
+    tables: { jars: { key: { id: field.u32 }, value: { a: field.u32 } } },
+  };
+  const hashOf = (costs) => costsHashOf(defineModule({ ...base, ...costs }));
+  const changed = [
+    {},
+    { gas: { add: 9 } },
+    { rows: { jars: "operator" } },
+    { rows: { jars: { deposit: true, max: 9 } } },
+    { hookWork: 9 },
+    { hasCache: true },
+  ];
+  t.equal(new Set(changed.map(hashOf)).size, changed.length);
+  t.equal(hashOf({ gas: { add: 128 }, rows: { jars: { deposit: true } } }), hashOf({}));
 });

@@ -4,7 +4,7 @@ import t from "tap";
 import { createLanes, LANE_MEMORY_BLOCKS, type LaneBlock } from "../../../../engine/replica/sealing/lanes.ts";
 import { type BlockHeader, PLAIN_BLOCK } from "../../../../types/blocks/block.ts";
 import { type BlockHash, Epoch, Height, type TransactionHash, ValidatorIndex, View } from "../../../../types/ids.ts";
-import { LISTED_BLOCKS_MAX } from "../../../../types/limits.ts";
+import { LISTED_BLOCKS_MAX, SEALED_EXPIRY_HEIGHTS_MAX } from "../../../../types/limits.ts";
 import { LATEST_RULES } from "../../../../types/protocol_rules.ts";
 import { changesOf } from "../../../../types/revisions.ts";
 import type { ListEntry } from "../../../../types/sealing/envelope.ts";
@@ -73,17 +73,30 @@ function blockAt(height: number, entries: readonly ListEntry[], isOrdered: boole
 
 t.test("LN6: an id that is listed on after it was ordered has the same age after a restart", async (t) => {
   const orderedAt = 40;
+  // From this parent on the ordering is forgotten, so a list that claims a later expiry makes the id a candidate again.
+  const forgottenAt = orderedAt + SEALED_EXPIRY_HEIGHTS_MAX;
+  const compared = [orderedAt, ...[-1, 0, 1, 2, LISTED_BLOCKS_MAX - 1, LISTED_BLOCKS_MAX, 100].map((later) => forgottenAt + later)];
   const chain: LaneBlock[] = [];
   const live = createLanes({ threshold: 2, executed: [], head: hashOf(0) });
-  for (let height = 1; height <= 300; height++) {
-    const block = blockAt(height, height < orderedAt ? [] : [ENTRY], height === orderedAt);
+  for (let height = 1; height <= Math.max(...compared); height++) {
+    const [entry, rival] = [ENTRY, RIVAL].map((each) => ({ ...each, expiryHeight: Height.of(height + 10) }));
+    const block = blockAt(height, height < orderedAt ? [] : [entry], height === orderedAt);
     chain.push(block);
     live.note(block);
     live.execute(block.blockHash);
+    if (!compared.includes(height)) continue;
     const restarted = createLanes({ threshold: 2, executed: chain.slice(-LANE_MEMORY_BLOCKS), head: block.blockHash });
-    const child = { height: Height.of(height + 1), rules: LATEST_RULES, lists: [listOf([ENTRY, RIVAL])] };
-    t.same(restarted.laneOver(block.blockHash, child), live.laneOver(block.blockHash, child));
+    // Rules 1 break ties by id.
+    const child = { height: Height.of(height + 1), rules: 1, lists: [listOf([entry, rival])] };
+    const wanted = height < forgottenAt ? [rival] : height === forgottenAt ? [rival, entry] : [entry, rival];
+    for (const lanes of [live, restarted]) t.same(lanes.laneOver(block.blockHash, child).lane, wanted, `over ${height}`);
+    // Behind 512 entries of a higher fee class it is left over, which shows its age.
+    const dearer = Array.from({ length: 512 }, (_, index) => ({ ...entry, id: hashOf(10_000 + index), feeClass: 6 }));
+    const crowded = { ...child, lists: [listOf([...dearer, entry])], changes: changesOf(1) };
+    const since = height < forgottenAt ? undefined : Math.max(forgottenAt + 1, height + 2 - LISTED_BLOCKS_MAX);
+    for (const lanes of [live, restarted]) t.equal(lanes.laneOver(block.blockHash, crowded).leftovers.get(ID), since);
   }
+  t.ok(chain.length > LANE_MEMORY_BLOCKS);
   t.equal(live.count, LISTED_BLOCKS_MAX);
 });
 
