@@ -44,6 +44,7 @@ import { TransactionReader } from "./transactions/transaction_reader.ts";
 import { revisionAt } from "./upgrades/revision_step.ts";
 import { Upgrades } from "./upgrades/upgrades.ts";
 import { type BlockWork, fixedWorkOf, NO_WORK } from "./work/block_work.ts";
+import { tailWorkOf } from "./work/tail_work.ts";
 
 const NO_BYTES = new Uint8Array(0);
 
@@ -129,13 +130,15 @@ export class BlockExecutor {
     this.dispatch.reader.loadNone();
     runtime.runHooks("beforeTransactions");
     if (built !== undefined && fees !== undefined) executor.setRecipient(fees.beginBuilt(built, block));
-    work.beginLane();
+    const tailWork = work.isOn ? tailWorkOf(block, executor.meter.weights) : 0;
+    work.beginLane({ sealedCount: block.opened.length, tailWork });
     const lane = this.#executeLane(block, used);
+    work.beginBundle();
     const beforeBundle = work.spent;
     if (built !== undefined) fees?.beginOpen();
     const bundle = block.bundle && this.#groups.runBundle(block.bundle);
     const bundleWork = work.spent - beforeBundle;
-    work.beginTail();
+    work.beginTail(tailWork);
     const outcomes = this.#executeTail(block.transactions, lane, used);
     const paid = built && fees?.endBuilt();
     for (const module of hooks) module.endBlock?.(block);

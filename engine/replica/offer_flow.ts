@@ -3,7 +3,9 @@
 import type { ExecutableTransactions, GasCounter, OfferRule, ParsedTransaction } from "../../types/application.ts";
 import { BLOCK_GAS_MAX } from "../../types/fees/prices.ts";
 import { isBelowPrices } from "../../types/fees/refusals.ts";
+import { BLOCK_WORK_MAX, LANE_WORK_MIN, OPENING_WORK, SIGNATURE_WORK, SLOT_WORK, WORK_PER_GAS } from "../../types/fees/work.ts";
 import type { Span } from "../../types/transactions/plain.ts";
+import { OPERATION_BYTES } from "../../types/transactions/transaction.ts";
 import type { UrgentPool } from "../mempool/urgent_pool.ts";
 import type { Context } from "./context.ts";
 import { keepDropped } from "./sealing/list_flow.ts";
@@ -38,16 +40,32 @@ export function dropUnderpriced(context: Context): void {
 }
 
 /** FE13: returns a function that takes a transaction's gas from that of `blocks` blocks, or returns false if too little is left. Undefined while
- *  the bytes of a block bound its gas. */
-export function createGasBudget(gasOf: GasCounter | undefined, blocks = 1): ((transaction: ParsedTransaction) => boolean) | undefined {
+ *  the bytes of a block bound its gas. `workMax` also bounds their signatures, slots and allowances (GW10). */
+export function createGasBudget(
+  gasOf: GasCounter | undefined,
+  blocks = 1,
+  workMax = Number.POSITIVE_INFINITY,
+): ((transaction: ParsedTransaction) => boolean) | undefined {
   if (gasOf === undefined) return undefined;
   let left = blocks * BLOCK_GAS_MAX;
+  let workLeft = workMax;
   return (transaction) => {
     const gas = transaction.sealed === undefined ? gasOf(transaction) : 0;
+    const work = WORK_PER_GAS * gas + SLOT_WORK * transaction.operationCount;
     if (gas > left) return false;
+    if (work > workLeft) return false;
     left -= gas;
+    workLeft -= work;
     return true;
   };
+}
+
+/** GW10: the work that the ledger can reserve for open transactions beside this sealed lane. Voters do not ask for it, since a builder
+ *  fills its tail before the lane is known. */
+export function workBeside(lane: readonly ParsedTransaction[]): number {
+  const workOf = ({ bytes }: ParsedTransaction): number =>
+    OPENING_WORK + SIGNATURE_WORK + SLOT_WORK * Math.ceil(bytes.length / OPERATION_BYTES);
+  return lane.reduce((left, sealed) => left - workOf(sealed), BLOCK_WORK_MAX - (lane.length === 0 ? 0 : LANE_WORK_MIN));
 }
 
 /** FE13: whether the open transactions among these fit the gas of a block. GW6: a row does not become an object. */

@@ -197,14 +197,15 @@ export class TransactionExecutor {
     this.#gas = this.meter.gasOfLoaded();
     if (this.#reader.nonce >= FREE_NONCE_MIN && this.#isFree(this.#context.height)) return this.#executeFree();
     const { tenancy } = this.#long.runtime;
-    if (tenancy?.isOwnRevival(this.#reader) === true && this.#reviveFirst(tenancy)) return allOk(this.#reader.operationCount);
+    const isRevival = tenancy?.isOwnRevival(this.#reader) === true;
+    if (isRevival && this.#reviveFirst(tenancy)) return allOk(this.#reader.operationCount);
     const charged = this.#chargeLoaded();
-    return charged === "ok" ? this.#runOperations() : NOT_RUN[charged];
+    return charged === "ok" ? this.#runOperations(isRevival) : NOT_RUN[charged];
   }
 
-  #runOperations(): Outcome {
+  #runOperations(isRepeat = false): Outcome {
     const { runtime } = this.#long;
-    this.#work.begin(this.#gas, this.#reader.operationCount);
+    this.#work.begin(this.#gas, this.#reader.operationCount, isRepeat);
     if (runtime.hasPrepaid) runtime.isPrepaid = this.#prepay();
     const outcome = this.#operations.run(this.#context);
     this.#work.end();

@@ -1,7 +1,15 @@
 /** Counts work from revision 1 on: against the running transaction's allowance (GW2), a module's hooks (GW9) and the block (GW10). It is
  *  outside the undo log, so no rollback gives work back. */
 
-import { BLOCK_WORK_MAX, FUEL_GAS_WORK, WORK_BASE, WORK_PER_GAS } from "../../types/fees/work.ts";
+import {
+  BLOCK_WORK_MAX,
+  FUEL_GAS_WORK,
+  LANE_WORK_MIN,
+  OVERDRAFT_MAX,
+  SEALED_WORK_RESERVED,
+  WORK_BASE,
+  WORK_PER_GAS,
+} from "../../types/fees/work.ts";
 import { MODULE_ID_MAX } from "../../types/modules/limits.ts";
 
 const UNLIMITED = Number.POSITIVE_INFINITY;
@@ -27,8 +35,11 @@ export class WorkMeter {
   /** What is left of the work that the transaction's prepaid gas has bought. */
   #prepaid = 0;
   #blockLeft = BLOCK_WORK_MAX;
-  /** The part of that which only the tail may use. */
+  /** `#blockLeft` before timers and transactions ran. */
+  #blockStart = BLOCK_WORK_MAX;
+  /** The part of `#blockLeft` that is reserved for later transactions, and the most that the next one gets of it. */
   #kept = 0;
+  #keptEach = 0;
 
   /** Whether an allowance applies. */
   get isLimited(): boolean {
@@ -42,29 +53,41 @@ export class WorkMeter {
   /** Call before the first transaction of a block or a dry run. `fixed` is the work that its transactions cause whether they run or not. */
   beginTransactions(fixed: number): void {
     this.spent = 0;
-    this.#blockLeft = BLOCK_WORK_MAX - fixed;
+    this.#blockStart = Math.max(0, BLOCK_WORK_MAX - fixed);
+    this.#blockLeft = this.#blockStart;
     this.#kept = 0;
+    this.#keptEach = 0;
   }
 
-  /** GW10: until `beginTail`, transactions may use half of what the block has left. */
-  beginLane(): void {
-    this.#kept = Math.max(0, Math.floor(this.#blockLeft / 2));
+  /** GW10: `tailWork` is the sum of the open transactions' allowances. */
+  beginLane({ sealedCount, tailWork }: Readonly<Record<"sealedCount" | "tailWork", number>>): void {
+    const forTail = Math.max(0, Math.floor(this.#blockLeft / 2), Math.min(tailWork, this.#blockStart - LANE_WORK_MIN));
+    this.#kept = forTail + SEALED_WORK_RESERVED * sealedCount;
+    this.#keptEach = SEALED_WORK_RESERVED;
   }
 
-  beginTail(): void {
-    this.#kept = 0;
+  beginBundle(): void {
+    this.#keptEach = 0;
   }
 
-  /** Opens the allowance of a transaction. */
-  begin(gas: number, slots: number): void {
+  beginTail(tailWork: number): void {
+    this.#kept = Math.max(0, Math.min(tailWork, this.#blockLeft));
+    this.#keptEach = UNLIMITED;
+  }
+
+  /** Opens the allowance of a transaction. One that runs again (CS5) has had what was reserved for it. */
+  begin(gas: number, slots: number, isRepeat = false): void {
     if (!this.isOn) return;
-    const room = Math.max(0, this.#blockLeft - this.#kept);
+    const allowance = WORK_PER_GAS * gas + WORK_BASE;
+    const reserved = isRepeat ? 0 : Math.min(allowance, this.#keptEach, this.#kept);
+    this.#kept -= reserved;
+    const room = Math.max(reserved, this.#blockLeft - this.#kept);
     // GW10: declared gas also stands for work that nothing counts.
     const least = gas > slots ? WORK_PER_GAS * gas : 0;
-    this.isExceeded = least > room || this.#blockLeft < 0;
+    this.isExceeded = least > room || this.#blockLeft < -OVERDRAFT_MAX;
     this.#least = this.isExceeded ? 0 : least;
     this.#start = this.spent;
-    this.#limit = this.spent + Math.min(room, WORK_PER_GAS * gas + WORK_BASE);
+    this.#limit = this.spent + Math.min(room, allowance);
     this.#prepaid = 0;
   }
 
@@ -112,9 +135,12 @@ export class WorkMeter {
     return !this.isExceeded;
   }
 
-  /** GW10: gas that a module has burnt beside the transaction's own. */
+  /** GW10: gas that a module burns beside the transaction's own. It stops the transaction rather than take the work of later ones. */
   countBurnt(gas: number): void {
-    this.#blockLeft -= FUEL_GAS_WORK * gas;
+    const used = Math.max(this.#least, this.spent - this.#start);
+    const room = this.isLimited ? Math.max(0, this.#blockLeft - this.#kept - used) : UNLIMITED;
+    if (FUEL_GAS_WORK * gas > room) this.isExceeded = true;
+    this.#blockLeft -= Math.min(room, FUEL_GAS_WORK * gas);
   }
 
   /** GW2: runs an operation with prepaid gas, which uses the work that this has bought before the transaction's allowance. */

@@ -26,6 +26,12 @@ export const BLOCK_HOOK_WORK_MAX = 2 ** 19;
 export const SLOT_WORK = 2;
 export const OPENING_WORK = 1_024;
 export const FUEL_GAS_WORK = 4;
+/** GW10: the work that open transactions cannot keep from timers, sealed lane and bundle. */
+export const LANE_WORK_MIN = 2 ** 18;
+/** GW10: what is reserved for each sealed transaction. It is the allowance of three slots. */
+export const SEALED_WORK_RESERVED = 3 * WORK_PER_GAS + WORK_BASE;
+/** GW10: how far work that is counted afterwards may overdraw a block before its remaining transactions fail. */
+export const OVERDRAFT_MAX = 2 ** 15;
 
 /** GW3: the kind of a gas slot. It is not among OPERATION_KINDS, whose names the parameter `weights` accepts at every revision. */
 export const GAS_KIND = 12;

@@ -26,7 +26,7 @@ import type { Context } from "../context.ts";
 import { isTooEarly } from "../epochs/before_members.ts";
 import { endAbove, endOfBlock } from "../epochs/epoch_end.ts";
 import { answersFor } from "../epochs/readiness_flow.ts";
-import { createGasBudget, fitsBlockGas } from "../offer_flow.ts";
+import { createGasBudget, fitsBlockGas, workBeside } from "../offer_flow.ts";
 import { refusalOfKeygen } from "../sealing/keygen_flow.ts";
 import { askForMissing } from "../sealing/list_flow.ts";
 import { keyIdFor, NO_KEY, needsLists, type Sealing } from "../sealing/sealing.ts";
@@ -206,7 +206,8 @@ function selectTransactions(
   const answers = answersFor(context, carried).filter(isDue);
   const countMax = Math.min(context.config.blockTransactionsMax, BLOCK_TRANSACTIONS_MAX - lane.length - answers.length);
   const dropped: { readonly pooled: Pooled; readonly refusal: Refusal }[] = [];
-  const takeGas = createGasBudget(context.blocks.execution.gasCounterAt(effect.executedHeight));
+  const workMax = context.application.query("changesAt", effect.executedHeight).pricedWork ? workBeside(lane) : undefined;
+  const takeGas = createGasBudget(context.blocks.execution.gasCounterAt(effect.executedHeight), 1, workMax);
   for (const answer of answers) takeGas?.(answer);
   let keygenCount = 0;
   let memberCount = answers.length;

@@ -122,25 +122,11 @@ t.test("GW7: a failing bundle holds 1,023 signatures for free at revision 0, and
   t.same(outcomeOf(true, 1), [33 * 5, TRANSACTION_CODES.operationsFailed], "GW4: too little gas stops them too");
 });
 
-t.test("GW10: the lane has half of the block's work, and the tail the rest", async (t) => {
-  const world = new WorkWorld();
-  const heavy = [...burn(8 * 16_000), gasSlot(16_000)];
-  const lane = times(8, () => world.sealed(10 ** 6, heavy));
-  const tail = [...times(8, () => world.transaction(heavy)), world.transaction([PAY])];
-  const fitting = (count, of) => times(of, (_, at) => (at < count ? "ok" : "workExceeded"));
-  t.same(world.resultsOf([...lane, ...tail]), [...fitting(5, 8), ...fitting(5, 8), "ok"]);
-  t.equal(world.done.work, 10 * 8 * 16_000);
-  t.same(world.resultsOf(times(8, () => world.transaction(heavy))), fitting(8, 8), "open transactions alone fit");
-  const idle = times(11, () => world.transaction([...burn(0), gasSlot(16_000)]));
-  t.same(world.resultsOf(idle), fitting(10, 11), "gas stands for work that nothing counts");
-  t.same(world.charge(world.transaction(run("fuel", { gas: 400_000, work: 0 }))), ["workExceeded", feeOf(1)], "fuel is not paid for then");
-});
-
 t.test("GW10: transactions, the hooks of all modules and those of an application add up to less than 2 s", async (t) => {
   const { BLOCK_WORK_MAX, BLOCK_HOOK_WORK_MAX, SIGNATURE_WORK, SLOT_WORK, OPENING_WORK, LANE_SEALED_MAX, TRANSACTION_GAS } = figures;
   const hooks = new Map(MODULES.map(({ api }) => [api.id, api.costs.hookWork ?? 0]));
   t.ok([...hooks.values()].reduce((sum, work) => sum + work) <= BLOCK_HOOK_WORK_MAX);
-  t.ok(BLOCK_WORK_MAX + BLOCK_HOOK_WORK_MAX + WORK_DEFAULTS.beginBlock + WORK_DEFAULTS.endBlock <= 2_000_000);
+  t.ok(BLOCK_WORK_MAX + figures.OVERDRAFT_MAX + BLOCK_HOOK_WORK_MAX + WORK_DEFAULTS.beginBlock + WORK_DEFAULTS.endBlock <= 2_000_000);
   const open = Math.floor(BLOCK_GAS_MAX / (1 + TRANSACTION_GAS)) * (SIGNATURE_WORK + SLOT_WORK);
   const lane = LANE_SEALED_MAX * (SIGNATURE_WORK + OPENING_WORK) + (SLOT_WORK * SEALED_LANE_BYTES_MAX) / 64;
   const bundle = BUNDLE_TRANSACTIONS_MAX * SIGNATURE_WORK + SLOT_WORK * 1_023;
