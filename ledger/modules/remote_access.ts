@@ -35,7 +35,12 @@ export function remoteAccessOf(id: number, parts: RemoteParts): RemoteAccess {
       return true;
     },
     isOpen: (account, asset) => state.accounts.find(accountKey(account, asset)) !== 0,
-    call: (call) => runtime.runNested(() => runCall(call, parts, executor())),
+    call(call) {
+      const result = runtime.runNested(() => runCall(call, parts, executor()));
+      // GW2: a caller with a cache counts nothing, and would otherwise go on as if the call had been at fault.
+      if (result.code === MODULE_CODES.workExceeded) runtime.frame.charge(0);
+      return result;
+    },
     transaction: () => (runtime.isInCall ? undefined : runtime.frame.transaction) ?? ZERO_HASH,
     gasOf: (slots) => gasOfSlots(slots, 0, slots.length, executor().meter.weights),
     gasPrice: () => BigInt(executor().meter.gasPrice),

@@ -99,6 +99,12 @@ t.test("createGateway: what a busy node refuses goes to the next one; its refusa
   t.match(await gatewayOf([busy, busy])(ACCOUNT), { http: 503, error: { code: "busy" } });
 });
 
+t.test("GW11, RW2: createGateway: estimates of gas and the prices of rows are passed on", async (t) => {
+  const ask = gatewayOf([{ say: (path) => ({ path }) }]);
+  t.strictSame(await ask("gas", { method: "POST", body: "x" }), { path: "gas", http: 200 });
+  t.strictSame(await ask(`deposits?account=${payer.id}`), { path: "deposits", proven: {}, http: 200 });
+});
+
 t.test("createGateway: a node may take as long as it was asked to wait", async (t) => {
   const say: shown.ShownChain["say"] = async (_path, _truth, signal) => {
     await new Promise((resolve) => setTimeout(resolve, 20));

@@ -4,6 +4,7 @@ import t from "tap";
 import { plannedModuleOf } from "../../../crypto/table_proof.ts";
 import { createGasBudget, workBeside } from "../../../engine/replica/offer_flow.ts";
 import { WorkMeter } from "../../../ledger/work/work_meter.ts";
+import { encodeCallOperations } from "../../../types/bridges/packet.ts";
 import { BLOCK_WORK_MAX, gasSlot, OVERDRAFT_MAX } from "../../../types/fees/work.ts";
 import { statements } from "../../../types/statements/statements.ts";
 import { ALICE, BOB, FEE_ASSET, transfer } from "../ledger_world.ts";
@@ -93,4 +94,12 @@ t.test("GW10: all open transactions that a leader takes beside a full lane succe
     [128, 102],
     "the block's gas alone is no bound",
   );
+});
+
+t.test("GW2, GW10: a call that the block has no work for fails its caller, also one with a cache", async (t) => {
+  const callOf = (work) => ({ sender: BOB, nonce: 0, slots: encodeCallOperations([...burn(work), gasSlot(60_000)]) });
+  const hooks = ({ remote }) => ({ operations: { read: ({ count }) => (remote.call(callOf(count)) ? "ok" : "failed") } });
+  const world = new WorkWorld({ hooks, costs: { hasCache: true }, flags: { actsForPeers: true } });
+  const calling = (count) => world.transaction(run("read", { count }));
+  t.same(world.resultsOf([calling(500_000), ...times(3, () => calling(480_000))]), fitting(3, 4), "the first is the call's own fault");
 });
