@@ -94,7 +94,7 @@ export type ConsensusEffect =
   | { readonly type: "checkBody"; readonly blockHash: BlockHash; readonly proposal: Proposal; readonly from: Sender }
   /** A certificate names a block that we lack. */
   | { readonly type: "fetchBlock"; readonly blockHash: BlockHash; readonly view: View }
-  /** FF7: a fast vote names a block that we lack; ask `from` for it. No quorum vouches for its transactions. */
+  /** FF7: a fast vote names a block that we lack or have no verdict on; ask `from`. No quorum vouches for its transactions. */
   | { readonly type: "fetchVotedBlock"; readonly blockHash: BlockHash; readonly from: Sender }
   | { readonly type: "fetchTimeoutCertificates"; readonly fromView: View; readonly toView: View }
   /** R7: these blocks, ascending, are final by `certificate`, each exactly once. When the last is a closing block, the core has ended with its epoch (E6);

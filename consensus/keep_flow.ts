@@ -26,7 +26,9 @@ export function castKeeps(machine: Machine): number | undefined {
   for (const voted of machine.votes.ballots("fastVote", machine.view)) {
     if (voted.blockHash === own?.blockHash || keeping.kept.has(voted.blockHash) || !hasFastVote(machine, voted)) continue;
     const block = machine.tree.get(voted.blockHash);
-    const atMs = block === undefined ? fetchFromVoter(machine, keeping, voted) : keepIfValid(machine, keeping, { block, voted });
+    // Without a verdict, transactions may be missing.
+    const isLacking = block === undefined || block.body === "asked";
+    const atMs = isLacking ? fetchFromVoter(machine, keeping, voted) : keepIfValid(machine, keeping, { block, voted });
     if (atMs !== undefined) againMs = Math.min(atMs, againMs ?? atMs);
   }
   return againMs;
@@ -35,7 +37,7 @@ export function castKeeps(machine: Machine): number | undefined {
 /** FF7: asks the senders of the view's ballots in turn, starting with those that name the block. Any of them may lie, and we may have no
  *  link with its only voter. Returns when the next one is asked. */
 function fetchFromVoter(machine: Machine, { asked }: Keeping, voted: Ballot): number {
-  const { votes, nowMs, options } = machine;
+  const { votes, nowMs, options, pacemaker } = machine;
   const { blockHash, view } = voted;
   const { count, againMs } = asked.get(blockHash) ?? { count: 0, againMs: nowMs };
   if (nowMs < againMs) return againMs;
@@ -43,8 +45,10 @@ function fetchFromVoter(machine: Machine, { asked }: Keeping, voted: Ballot): nu
   const turns = [...slots.filter(({ vote }) => vote.ballot.blockHash === blockHash), ...slots];
   const turn = turns[count % turns.length];
   if (turn !== undefined) emit(machine, { type: "fetchVotedBlock", blockHash, from: turn.from });
-  asked.set(blockHash, { count: count + 1, againMs: nowMs + options.config.resendMs });
-  return nowMs + options.config.resendMs;
+  // The view cannot end without the block, so a silent peer must not cost `resendMs`.
+  const waitMs = Math.min(options.config.resendMs, count < slots.length ? pacemaker.deltaMs / 2 : Number.POSITIVE_INFINITY);
+  asked.set(blockHash, { count: count + 1, againMs: nowMs + waitMs });
+  return nowMs + waitMs;
 }
 
 /** FF6. A connected block of the current view has passed R2's checks of header, leader and parent's certificate, and a fast one skips

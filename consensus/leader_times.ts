@@ -25,6 +25,8 @@ export interface Turn {
   readonly deltaMs: number;
   readonly proposalWaitMs: number;
   readonly quorumWaitMs: number;
+  /** A view that takes longer has waited for a quorum, not for its leader. */
+  readonly chargedMsMax: number;
   /** The leader has used up its budget: we time out on entry. */
   readonly isSkipped: boolean;
   /** The mean delay that more than a third of the weight reaches. Only time beyond it is charged. */
@@ -93,7 +95,8 @@ export class LeaderTimes {
     const record = this.#leaders[leader] as Leader;
     const { estimate, missed } = record;
     const spent = this.#spentBy(record);
-    const ownMs = missed !== undefined || estimate.meanMs === undefined ? 0 : deltaMsOf(estimate, bounds);
+    const estimateMs = estimate.meanMs === undefined ? 0 : deltaMsOf(estimate, bounds);
+    const ownMs = missed === undefined ? estimateMs : 0;
     const leftMs = Math.floor(usualMs + (1 - spent) * budgetMs);
     const isSkipped = spent >= 1 && this.#doublings === 0;
     // LT3: the view that uses up a budget ends with it.
@@ -105,6 +108,8 @@ export class LeaderTimes {
       deltaMs,
       proposalWaitMs: waitMs(PROPOSAL_DELTAS),
       quorumWaitMs: waitMs(VIEW_DELTAS),
+      // Validators that got its last proposal give it the longer wait of LT4, and the view may need their timeouts.
+      chargedMsMax: Math.max(waitMs(VIEW_DELTAS), Math.min(VIEW_DELTAS * estimateMs, leftMs)) + deltaMs,
       isSkipped,
       usualMs,
       budgetMs,
@@ -115,8 +120,7 @@ export class LeaderTimes {
     const leader = this.#leaders[turn.leader] as Leader;
     const tookMs = nowMs - sinceMs;
     const isLost = by === "TC" || by === "KC";
-    // A view that outlasts its deadline by more than Δ has waited for a quorum, not for its leader.
-    const extraMs = Math.max(0, Math.min(tookMs, turn.quorumWaitMs + turn.deltaMs) - turn.usualMs);
+    const extraMs = Math.max(0, Math.min(tookMs, turn.chargedMsMax) - turn.usualMs);
     // Others may have had less left of this budget, and timed out just before us.
     const isOutOfBudget = isLost && turn.quorumWaitMs < VIEW_DELTAS * turn.deltaMs;
     const chargedMs = by === "KC" ? Math.max(extraMs, KEPT_VIEW_COST * turn.budgetMs) : extraMs;

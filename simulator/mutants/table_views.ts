@@ -220,6 +220,16 @@ export const VIEW_MUTANTS: readonly Mutant[] = [
     test: "test/consensus/leader_times.test.ts",
   },
   {
+    name: "charge-ends-with-our-own-wait",
+    rule: "LT3",
+    class: "views",
+    file: LEADER_TIMES,
+    find: "Math.min(VIEW_DELTAS * estimateMs, leftMs)",
+    replace: "0",
+    what: "A leader uses the long wait of one validator after another, and each charges it only for its own.",
+    test: "test/consensus/leader_times.test.ts",
+  },
+  {
     name: "kept-view-is-free",
     rule: "LT3",
     class: "views",

@@ -170,6 +170,20 @@ t.test("FF7: a block whose only vote came from a relayer that stays silent, is a
   t.same([...new Set(asked(driver.effects))], [RELAY.peer, "peer 3"]);
 });
 
+t.test("FF7: the first round asks one peer every Δ/2, also for a held block without a verdict, and later rounds are slower", async (t) => {
+  const driver = fastDriver();
+  for (const validator of [1, 2]) driver.vote(validator, FAST_A);
+  const askedAfter = (ms) => {
+    driver.advance(ms);
+    return asked(driver.timer("propose"));
+  };
+  const waitMs = driver.core.deltaMs / 2;
+  t.same(asked(driver.giveUp()), ["peer 1"]);
+  driver.bodies = undefined;
+  driver.serve(A);
+  t.same([waitMs, waitMs, waitMs, CONFIG.resendMs].map(askedAfter), [["peer 2"], ["peer 1"], [], ["peer 2"]]);
+});
+
 t.test("FF12: keeps that overtake their fast vote, count when it comes; one of each validator waits, and no forged one", async (t) => {
   const viewAfter = (send) => {
     const driver = fastDriver();

@@ -131,6 +131,15 @@ t.test("LT3: a lost view that the budget has shortened uses it up, and the leade
   t.notOk(times.status[3].isSlow);
 });
 
+t.test("LT3, LT4: a leader is charged for the longer wait that only other validators give it", async (t) => {
+  const { times, play } = warmModelOf(equal(4));
+  play(1, ({ leader }) => ({ ms: leader === 3 ? 140 : USUAL_MS }));
+  const { view } = play(1, ({ leader }) => ({ ms: USUAL_MS, ...(leader === 3 && { by: "TC", hasProposal: false }) })).at(-1);
+  const turn = times.begin(view + 4, 3);
+  times.end(turn, { by: "TC", sinceMs: 0, nowMs: 500, hasProposal: false });
+  t.same([turn.quorumWaitMs, times.status[3].isSlow], [150, true]);
+});
+
 t.test("LT3: one delayed view of an honest leader raises Δ beside a slow leader, but not that leader's budget", async (t) => {
   const { play } = warmModelOf(equal(4));
   const before = play(2, ({ leader }) => ({ ms: leader === 3 ? 140 : USUAL_MS })).at(-1);

@@ -8,6 +8,7 @@ t.setTimeout(600_000);
 for (const [rule, name] of [
   ["LT5", "withheld_parents"],
   ["LT5", "silent_list_author"],
+  ["FF7", "withheld_fast_body"],
   ["O6", "late_opener"],
 ]) {
   t.test(`${rule}: ${name} keeps the chain within the limits`, async (t) => {

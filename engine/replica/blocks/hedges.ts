@@ -5,7 +5,7 @@
 import type { BlockHash, ValidatorIndex, View } from "../../../types/ids.ts";
 import type { PeerKey } from "../../../types/sender.ts";
 import type { SyncRequest } from "../../../types/sync/sync_request.ts";
-import { armTimer, type Context, type Hedge, isRequested, type Query, sendRequest } from "../context.ts";
+import { armTimer, type Context, finalHeadOf, type Hedge, isRequested, type Query, sendRequest } from "../context.ts";
 import type { ReplicaInput } from "../interface.ts";
 import type { Leading } from "./blocks.ts";
 
@@ -67,7 +67,8 @@ function askAllAtOnce(context: Context, leading: Leading): void {
   const { bodies, certifiedTip } = context.blocks;
   // The parent's transactions were requested only from its proposer, which may have withheld them in the first place.
   const isParentIncomplete = certifiedTip !== undefined && bodies.get(certifiedTip.blockHash)?.state === "incomplete";
-  const isParentWanted = isParentIncomplete && !leading.isParentRequested;
+  // A final block has its own request.
+  const isParentWanted = isParentIncomplete && !leading.isParentRequested && certifiedTip.view > finalHeadOf(context).view;
   if (!isParentWanted && awaitedHedges(context).length === 0) return;
   if (context.nowMs < leading.copiesDueMs) return armHedgeTimer(context, leading.copiesDueMs);
   leading.isParentRequested ||= isParentWanted;
