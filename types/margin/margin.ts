@@ -116,7 +116,7 @@ export const margin = defineModule({
     cancelTrigger: 64,
     takeOver: 512,
     takeFromFund: 64,
-    setBackstop: 128,
+    setBackstop: 64,
     giveToFund: 16,
     openContract: 256,
     setTerms: 256,

@@ -37,7 +37,7 @@ export const BUGS_OF_REVISION_1: readonly Omit<Mutant, "class">[] = [
     name: "large-accounts-order-for-free",
     rule: "X132",
     file: "clearing",
-    find: "      chargeLargeAccount(store, accountAt(slot));\n",
+    find: "      chargeLargeAccount(store, accountAt(slot), flags);\n",
     replace: "",
     what: "A block can hold any number of orders from the largest portfolios.",
     test: TEST,

@@ -30,7 +30,7 @@ export function offersOf(store: Store, measure: (offer: Offer) => number): Offer
 /** GW4: the work of `offersOf`. */
 export function offersWorkOf({ offers, accounts }: Store): number {
   let work = 0;
-  for (const slot of offers.keys()) work += 1 + valuationWorkOf(accounts[slot] as Account);
+  for (const slot of offers.keys()) work += 2 * valuationWorkOf(accounts[slot] as Account);
   return work;
 }
 

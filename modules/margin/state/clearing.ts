@@ -1,6 +1,6 @@
 /** The clearing that the markets call for contract markets (X84). Each call begins by reading again what a rollback has taken back. */
 
-import type { Clearing } from "../../markets/state/service.ts";
+import { type Clearing, ORDER_FLAGS } from "../../markets/state/service.ts";
 import { Fills } from "./fills.ts";
 import { chooseForced, type ForcedQueues, sendForced } from "./liquidation.ts";
 import { acceptedLots, addOpen, refusalOf } from "./orders.ts";
@@ -28,7 +28,7 @@ export function createClearing(store: Store): Clearing {
   return {
     accept(slot, market, flags, price, size, replaced) {
       const contract = contractOf(market);
-      chargeLargeAccount(store, accountAt(slot));
+      chargeLargeAccount(store, accountAt(slot), flags);
       const refusal = refusalOf(accountAt(slot), contract, flags, price);
       if (refusal !== 0) return -refusal;
       return acceptedLots(store, accountAt(slot), contract, flags, size, replaced);
@@ -56,10 +56,11 @@ export function createClearing(store: Store): Clearing {
   };
 }
 
-/** X132: an order computes the account's margin when it is accepted, and about twice more when it trades. Its one gas covers that only for a
+/** X132: an order computes the account's margin when it is accepted, and a taker's trade computes that of both sides again. Its one gas covers that only for a
  *  small account. */
-function chargeLargeAccount({ context }: Store, account: Account): void {
-  const work = 3 * (valuationWorkOf(account) - 1);
+function chargeLargeAccount({ context }: Store, account: Account, flags: number): void {
+  const isMaker = (flags & (ORDER_FLAGS.postOnly | ORDER_FLAGS.quote)) !== 0;
+  const work = (isMaker ? 2 : 10) * (valuationWorkOf(account) - 1);
   if (work > 0 && context.changes.boundedTrading && !context.markets.takeFreeWork(work)) context.work.charge(work);
 }
 

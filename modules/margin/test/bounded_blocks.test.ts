@@ -95,19 +95,19 @@ t.test("X131, X44: displacing an offer is charged for the margin of all offers, 
   world.open("carol", 5_000).addTwin();
   const offer = (dollars: number) => op("setBackstop", { grains: dollars * DOLLAR });
   t.equal(world.send("carol", offer(2_000)), "workExceeded");
-  t.equal(world.send("carol", offer(1_000), [gasSlot(64)]), "noRoom");
-  t.ok(world.ledger.query("work")?.transactions[0] === 70 * 17, "17 for an offer with 63 options");
-  t.equal(world.send("carol", offer(2_000), [gasSlot(64)]), "ok");
+  t.equal(world.send("carol", offer(1_000), [gasSlot(256)]), "noRoom");
+  t.equal(world.ledger.query("work")?.transactions[0], 70 * 32, "32 for an offer with 63 options");
+  t.equal(world.send("carol", offer(2_000), [gasSlot(256)]), "ok");
 });
 
 t.test("X132: the orders of a large account are free until the block's work for them is spent", async (t) => {
-  const { world, series } = openPortfolios(1, { marketLimits: { freeOrderWorkMax: 450 } });
+  const { world, series } = openPortfolios(1, { marketLimits: { freeOrderWorkMax: 300 } });
   world.open("bob", 1_000).addTwin();
   const bids = (count: number) => times(count, () => order("buy", 1_000, 100, { market: series[0] as number, mode: "postOnly" }));
   const plans: Plan[] = [
     ["alice", ...bids(10)],
-    ["alice", ...bids(2)],
-    ["alice", ...bids(2), [gasSlot(2)]],
+    ["alice", ...bids(3)],
+    ["alice", ...bids(3), [gasSlot(2)]],
     ["bob", ...times(20, () => order("buy", 20, 9_900))],
   ];
   t.same(world.run(plans).codes, ["ok", "workExceeded", "ok", "ok"]);
@@ -124,6 +124,18 @@ t.test("X132: a trade with a large account takes more of the room for trades", a
     const { marketEvents } = world.must(["bob", order("sell", 6_000, 100, { market, mode: "immediateOrCancel" })]);
     t.equal(marketEvents.filter(({ type }) => type === "fill").length, revision === 0 ? 6 : 3);
   }
+});
+
+t.test("X132, X74: first trades with a large account need room once they have weighed as much as the block's trades", async (t) => {
+  const { world, series } = openPortfolios(0, { marketLimits: { tradesMax: 20 } });
+  const market = series[0] as number;
+  world.open("alice", 100_000).open("bob", 1_000_000);
+  world.must([
+    "alice",
+    ...[...series, ...times(5, () => market)].map((each) => order("buy", 1_000, 100, { market: each, mode: "postOnly" })),
+  ]);
+  const outcome = world.must(["bob", ...times(6, () => order("sell", 1_000, 100, { market, mode: "immediateOrCancel" }))]);
+  t.same(goneOf(outcome), ["room", "room"], "each weighs 16: two are free, and two have room");
 });
 
 t.test("RW2, X30: the deposit of a margin account rises as the module's limit comes near", async (t) => {

@@ -97,6 +97,7 @@ export class MarketAuction {
     for (;;) {
       const [bid, ask] = [book.best(market, false), book.best(market, true)];
       if (bid < price || ask === 0 || ask > price) break;
+      if (!step.hasFreeTrades) this.#entered = 0;
       hasRoom = this.#entered > 0 || step.room.tradesLeft > 0;
       if (!hasRoom) break;
       const [buyer, seller] = [book.first(market, false, bid), book.first(market, true, ask)];
@@ -110,8 +111,10 @@ export class MarketAuction {
       }
       lastBuyer = buyer;
       lastSeller = seller;
-      if (this.#entered > 0) this.#entered--;
-      else step.room.useTrades(step.weight);
+      if (this.#entered > 0) {
+        this.#entered--;
+        step.room.freeWeight -= step.weight - 1;
+      } else step.room.useTrades(step.weight);
     }
     for (const order of [lastBuyer, lastSeller]) {
       if (order !== 0 && (step.flagsOf(order) & ORDER_OPTIONS.immediateOrCancel) === 0) step.endIfDust(order);

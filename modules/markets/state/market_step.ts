@@ -198,6 +198,11 @@ export class MarketStep {
     return true;
   }
 
+  /** X132: false in a contract market once large accounts have used up the block's trades without room. */
+  get hasFreeTrades(): boolean {
+    return this.clearing === undefined || this.room.freeWeight > 0;
+  }
+
   /** X132: of the last trade. */
   get weight(): number {
     return this.#trade.weight;

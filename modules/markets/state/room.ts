@@ -10,12 +10,15 @@ export class Room {
   vainLooks = 0;
   /** The resting orders that takers and auctions may cancel. */
   cancels = 0;
+  /** What trades that need no room (X71, X74) may weigh beyond 1 each. */
+  freeWeight = 0;
   marketTrades = 0;
   /** One for each order that has arrived in the market. They are used before the block's. */
   marketCancels = 0;
 
   beginBlock(limits: MarketLimits, { boundedTrading }: Changes): void {
     this.trades = limits.tradesMax;
+    this.freeWeight = limits.tradesMax;
     this.forcedTrades = limits.forcedTradesMax;
     this.vainLooks = limits.vainLooksMax;
     this.cancels = boundedTrading ? limits.endsMax : Number.POSITIVE_INFINITY;

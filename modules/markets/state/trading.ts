@@ -140,6 +140,7 @@ export class MarketTrading {
     }
     const isForced = (flags & ORDER_FLAGS.forced) !== 0;
     let isFree = step.state.version > 1 && !isForced;
+    isFree &&= step.hasFreeTrades;
     let band = 0;
     while (step.isTaking(order)) {
       const best = book.best(market, !isSell);
@@ -160,7 +161,8 @@ export class MarketTrading {
         continue;
       }
       if (isForced) step.room.forcedTrades -= step.weight;
-      else if (!isFree) step.room.useTrades(step.weight);
+      else if (isFree) step.room.freeWeight -= step.weight - 1;
+      else step.room.useTrades(step.weight);
       isFree = false;
       step.endIfDust(resting);
     }
