@@ -81,8 +81,8 @@ export class BlobTraffic implements ModuleTraffic {
 
   #send(slots: readonly Operation[], onFinal?: (code: number | undefined) => void): void {
     const { traffic, scenario } = this.#context;
-    // With congestion fees, the fixed fee is soon too low.
-    const feeMax = BigInt((namesModule(scenario, "fees") ? 20 : 1) * feeOf(traffic.gasOf(slots)));
+    // With congestion fees, the gas of certificates takes prices to their highest.
+    const feeMax = BigInt((namesModule(scenario, "fees") ? 1_024 : 1) * feeOf(traffic.gasOf(slots)));
     traffic.simulatedClient.send(
       {
         client: CLIENT,
