@@ -38,7 +38,7 @@ export function startNamespaceTraffic(context: TrafficContext): ModuleTraffic {
   const tally = new BundleTally();
   const readers = { liesTold: 0 };
   // With congestion fees, the fixed fee is soon too low.
-  const offerFactor = namesModule(scenario, "fees") ? 20 : 1;
+  const offerFactor = namesModule(scenario, "fees") ? 1_024 : 1;
   let isRead = false;
 
   function later(afterUs: number, act: (atUs: number) => void): void {
