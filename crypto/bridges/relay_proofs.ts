@@ -57,7 +57,7 @@ export function collectRelayProofs(source: RelaySource, request: RelayRequest): 
     const operations = (source.tables.calls?.get({ bridge, packet })?.operations as Uint8Array | undefined) ?? NO_BYTES;
     const bytes = encodePacket({ ...fields, operations });
     bytesLeft -= OFFSET_BYTES + bytes.length;
-    // BR14: a call that has expired runs nothing.
+    // BR36: a call that has expired runs nothing.
     if (timeMs < fields.deadlineMs) gasLeft -= fields.gas;
     if (bytesLeft < 0 || gasLeft < 0) break;
     packets.push(bytes);

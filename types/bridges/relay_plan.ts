@@ -28,7 +28,7 @@ export function planRelay({ source, header, target, timeMs }: RelayEnds): RelayS
   return lacks(target, source) || (needsHeader(target, timeMs) && header.height > target.height) ? "relay" : "wait";
 }
 
-/** BR16, BR50: the counters that the target reaches by this relay at any revision, unless its block is crowded. It may get further. */
+/** BR38, BR50: the counters that the target reaches by this relay at any revision, unless its block is crowded. It may get further. */
 export function leastProgressOf(
   target: Pick<BridgeRecord, "received" | "settled">,
   source: RelayEnds["source"],

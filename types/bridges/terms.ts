@@ -47,7 +47,7 @@ export const CALL_GAS_MAX = 16_384;
 /** The sum of the gas limits of the calls that run in one block. */
 export const BLOCK_CALL_GAS_MAX = 2 * CALL_GAS_MAX;
 
-/** BR14: a call takes one record of the outbox for so much of its gas limit, unless its slots take more. */
+/** BR36: a call takes one record of the outbox for so much of its gas limit, unless its slots take more. */
 export const RECORD_GAS = 512;
 
 /** The most entries in the response to a query. */

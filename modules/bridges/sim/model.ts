@@ -170,7 +170,7 @@ export class EndModel {
     if (header.height > (known?.height ?? 0)) this.#highest = { header, isForged };
     for (const { result } of results) this.#settle(result);
     for (const packet of packets) {
-      // BR14. The clients' pledges and gas limits are too small to count, and no relay comes near its work (BR16).
+      // BR36. The clients' pledges and gas limits are too small to count, and no relay comes near its work (BR38).
       const gas = this.#countsRunningGas ? Number(this.#timeMs < packet.deadlineMs) * packet.payments.length : packet.gas;
       if (this.#blockGas + gas > BLOCK_GAS_MAX) break;
       this.#blockGas += gas;

@@ -64,13 +64,13 @@ function findRefusal({ context, record }: End, { packet, to, route }: Arrival): 
   if (!route.isHome && route.held + route.leaving + route.claimed + amount >= AMOUNT_LIMIT) return "overflow";
   if (amount <= route.level) return undefined;
   if (packet.kind !== "transfer") return "overLimit";
-  // BR15: the fuller the list of held claims, the larger a transfer must be to enter it.
+  // BR37: the fuller the list of held claims, the larger a transfer must be to enter it.
   const doublings = context.changes.pricedBridgeQueues ? doublingsOf({ used: record.heldClaims, max: HELD_CLAIMS_MAX }) : 0;
   const isDust = doublings > 0 && amount < route.size >> BigInt(24 - doublings);
   return isDust || record.heldClaims >= HELD_CLAIMS_MAX ? "tooManyClaims" : undefined;
 }
 
-/** BR14, BR16: the gas of the operations that a packet will run. */
+/** BR36, BR38: the gas of the operations that a packet will run. */
 export function runningGasOf({ block, remote }: BridgesContext, packet: Packet | undefined): number {
   if (packet === undefined || packet.kind === "transfer" || block.timeMs >= packet.deadlineMs) return 0;
   if (packet.kind === "pledge") return Math.min(CALL_GAS_MAX, remote.gasOf(postingSlotsOf(packet, 0)));

@@ -33,7 +33,7 @@ export const state: ModuleState = {
     const noteSuspended = (): void => {
       suspended = suspendedVouchersOf(context);
     };
-    /** BR14. */
+    /** BR36. */
     const outboxOf = ({ bridge }: { readonly bridge: string }) => ({
       used: context.tables.bridges.get({ bridge })?.records ?? 0,
       max: OUTBOX_RECORDS,

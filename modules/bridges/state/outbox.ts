@@ -60,7 +60,7 @@ export function send(context: BridgesContext, { bridge, asset, amount, validMs }
   return "ok";
 }
 
-/** BR2, BR14: the records of the outbox that a packet takes. */
+/** BR2, BR36: the records of the outbox that a packet takes. */
 function placesOf({ changes }: BridgesContext, { operations, gas }: Pick<Packet, "operations" | "gas">): number {
   return Math.max(recordsOf(operations.length), changes.pricedBridgeQueues ? Math.ceil(gas / terms.RECORD_GAS) : 0);
 }
@@ -97,12 +97,12 @@ export function settle(end: End, result: PacketResult): void {
   const packet = outbox.get(key);
   if (packet === undefined) throw new Error("BR2: a packet stays in the outbox until it is settled");
   const { operations } = (packet.kind === "call" ? calls.get(key) : undefined) ?? UNUSED;
-  // BR14: a call from before the change took fewer records than it gives back. Each packet that waits still has one.
+  // BR36: a call from before the change took fewer records than it gives back. Each packet that waits still has one.
   record.records = Math.max(record.sent - record.settled, record.records - placesOf(context, { operations, gas: packet.gas }));
   if (packet.kind === "call") calls.delete(key);
   context.emit.settled({ ...key, ...packet, to: payeeOf(bridge, packet), result });
   const isClaimed = packet.amount > 0n && settleTokens(end, { ...packet, number: key.packet }, result);
-  // BR15: the row keeps its sender's deposit locked until the claim is paid.
+  // BR37: the row keeps its sender's deposit locked until the claim is paid.
   if (!isClaimed || !context.changes.pricedBridgeQueues) outbox.delete(key);
 }
 

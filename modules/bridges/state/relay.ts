@@ -28,9 +28,9 @@ interface Update {
   readonly acknowledged: number;
 }
 
-/** BR16: what a relay charges for its evidence, and for each result and packet, beside what the kernel counts. */
+/** BR38: what a relay charges for its evidence, and for each result and packet, beside what the kernel counts. */
 const [EVIDENCE_WORK, RESULT_WORK, PACKET_WORK] = [8_192, 40, 40];
-/** BR16: the most that a packet takes with that, and what the last result and the end of a relay need. */
+/** BR38: the most that a packet takes with that, and what the last result and the end of a relay need. */
 const [PACKET_WORK_MAX, CLOSING_WORK] = [96, 1_536];
 
 export function relay(context: BridgesContext, { bridge, evidence }: Input<"relay">): Outcome {
@@ -60,7 +60,7 @@ export function relay(context: BridgesContext, { bridge, evidence }: Input<"rela
   return "ok";
 }
 
-/** BR16: applies as many results as the relay has work for. Returns whether those were all. */
+/** BR38: applies as many results as the relay has work for. Returns whether those were all. */
 function settleResults(end: End, results: Uint8Array): boolean {
   const [{ work, changes }, first] = [end.context, end.record.settled];
   for (const code of results) {

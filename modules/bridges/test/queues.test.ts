@@ -19,7 +19,7 @@ const operations = encodeCallOperations([transfer({ to: idOf("dave"), asset: USD
 const heavyCall = (validMs) => op("call", { asset: COIN, amount: 0n, validMs, gas: CALL_GAS_MAX, operations });
 const payment = op("send", { asset: COIN, amount: 10n, to: idOf("bob") });
 
-t.test("BR14: calls that only declare gas lock over 10,000 USD to fill the outbox, and one relay ends them all", async (t) => {
+t.test("BR36: calls that only declare gas lock over 10,000 USD to fill the outbox, and one relay ends them all", async (t) => {
   const { home, peer, send, settle } = openPair({ home: REVISED, peer: REVISED });
   home.must(["dave", ...new Array(64).fill(heavyCall(1))]);
   t.same([home.record.records, lockedBy(home, "dave")], [2_048, 64n * 34n * 1_000n], "half of it has the base price");
@@ -32,7 +32,7 @@ t.test("BR14: calls that only declare gas lock over 10,000 USD to fill the outbo
   t.same([home.record.records, lockedBy(home, "dave"), send(home, "alice", "bob", 1_000n)], [0, 0n, "ok"]);
 });
 
-t.test("BR14, BR50: a peer at revision 0 still counts declared gas, and the relayer expects no more", async (t) => {
+t.test("BR36, BR50: a peer at revision 0 still counts declared gas, and the relayer expects no more", async (t) => {
   const { home, peer, settle } = openPair({ home: UNREVISED });
   home.must(["dave", ...new Array(5).fill(heavyCall(1)), payment]);
   home.run([], 1_000);
@@ -44,7 +44,7 @@ t.test("BR14, BR50: a peer at revision 0 still counts declared gas, and the rela
   t.equal(home.record.records, 0);
 });
 
-t.test("BR15: a refund that becomes a claim keeps its deposit locked, and claims stop no packet", async (t) => {
+t.test("BR37: a refund that becomes a claim keeps its deposit locked, and claims stop no packet", async (t) => {
   const { home, send, settle } = openPair({ home: REVISED });
   send(home, "dave", "bob", 10n, { validMs: 1 });
   home.must(["dave", [closeAccount({ asset: COIN, to: idOf("bob") })]]);
@@ -57,7 +57,7 @@ t.test("BR15: a refund that becomes a claim keeps its deposit locked, and claims
   t.equal(send(home, "alice", "bob", 1_000n), "ok");
 });
 
-t.test("BR15: the fuller the list of held claims, the larger a transfer must be to enter it", async (t) => {
+t.test("BR37: the fuller the list of held claims, the larger a transfer must be to enter it", async (t) => {
   const size = 2n ** 30n;
   const { home, peer, send, settle } = openPair({ size, peer: REVISED });
   send(home, "alice", "bob", size);
@@ -72,7 +72,7 @@ t.test("BR15: the fuller the list of held claims, the larger a transfer must be 
   t.same(peer.resultsOf("received"), ["delivered", "claim", "tooManyClaims", "claim", "tooManyClaims", "claim"]);
 });
 
-t.test("BR16: a relay applies the results that it has work for, and runs no packet before the last", async (t) => {
+t.test("BR38: a relay applies the results that it has work for, and runs no packet before the last", async (t) => {
   const { home, peer, send, settle } = openPair({ home: REVISED, peer: REVISED });
   for (let round = 0; round < 8; round++) home.must(["alice", ...new Array(256).fill(payment)]);
   t.same([relay(home, peer), peer.record.received], ["ok", RELAY_PACKETS_MAX]);
