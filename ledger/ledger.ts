@@ -57,7 +57,7 @@ export interface LedgerOptions {
   readonly proofVerifiers?: ProofVerifiers | undefined;
   /** E16: needed where genesis has an origin. Called once. */
   readonly readInheritance?: (() => Inheritance) | undefined;
-  /** MK51: for tests and the simulator. Called before the first block of each state, and returns what runs after each block. */
+  /** MK51: for tests and the simulator. Called when a state is opened or restored, and returns what runs after each block. */
   readonly audit?: ((state: LedgerState, executor: BlockExecutor) => () => void) | undefined;
 }
 
@@ -86,7 +86,7 @@ export function createLedgerWithLimits(options: LedgerOptions, limits: LedgerLim
   state.assertConserved();
   let root = toHex<StateRoot>(state.root());
   const reads = createLedgerQueries(() => ({ state, root, meter: executor.terms.meter, executor }), parameters.feeAsset);
-  let audit: (() => void) | undefined;
+  let audit = options.audit?.(state, executor);
   const takesSealed = parameters.sealingSuite !== SEALING_SUITES.none;
 
   /** By the first byte. Key generation messages are parsed by the engine. */
@@ -103,8 +103,8 @@ export function createLedgerWithLimits(options: LedgerOptions, limits: LedgerLim
     if (!isUsable) return false;
     state = restored;
     root = snapshot.root;
-    audit = undefined;
     executor = new BlockExecutor(state, parameters);
+    audit = options.audit?.(state, executor);
     return true;
   }
 
@@ -135,7 +135,6 @@ export function createLedgerWithLimits(options: LedgerOptions, limits: LedgerLim
     },
     query: createQuery(() => executor.dispatch.queries, reads),
     execute(block) {
-      audit ??= options.audit?.(state, executor);
       const result = executor.execute(block);
       root = result.stateRoot;
       audit?.();

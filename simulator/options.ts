@@ -2,7 +2,8 @@
 
 import { durationOf } from "../node/command/duration.ts";
 import { CommandFailure } from "../node/command/failure.ts";
-import { helpOf, readOptions } from "../node/command/options.ts";
+import { helpOf, integerOf, readOptions } from "../node/command/options.ts";
+import { LATEST_REVISION } from "../types/revisions.ts";
 import type { SignatureTier } from "./cluster/world.ts";
 import { MODULE_OPTIONS, type ModuleOptions, moduleOptionsOf } from "./modules/choice_options.ts";
 import { SPEED_OPTIONS, type SpeedOptions, speedOptionsOf } from "./speed/options.ts";
@@ -23,6 +24,8 @@ export interface SimulateOptions extends ModuleOptions {
   readonly hasConsensus: boolean;
   /** The runs fail unless every operation succeeds in one of them. */
   readonly everyOperation: boolean;
+  /** Set for `--costs`. */
+  readonly costs: { readonly revision: number } | undefined;
   /** Set for `--search` and `--strategies`. */
   readonly speed: SpeedOptions | undefined;
   /** With "standard", a scenario keeps what it says itself. */
@@ -56,6 +59,7 @@ export const SIMULATE_OPTIONS = {
   combined: { type: "boolean", about: "use seeds with random sets of modules, often all, beside ledgers that are restored from snapshots" },
   "no-consensus": { type: "boolean", about: "with --combined: run each chain on one ledger, without validators and faults" },
   "every-operation": { type: "boolean", about: "with --combined: fail unless every operation of every module succeeds once" },
+  costs: { type: "boolean", about: "check that gas covers each operation's time, and that no table is cheap to fill" },
   finality: { type: "string", value: "standard|fast", about: "fast switches fast finality on in every seed or scenario (standard)" },
   ...MODULE_OPTIONS,
   ...SPEED_OPTIONS,
@@ -79,15 +83,17 @@ export const SIMULATE_USAGE = helpOf(SIMULATE_OPTIONS, {
     "sealstone simulate --scenario my.yaml --shrink",
     "sealstone simulate --search --minutes 5 > worst.yaml",
     "sealstone simulate --application names.ts --seeds 20",
+    "sealstone simulate --application names.ts --costs   # the gas and rows to declare",
   ],
-  notes: "Exit codes: 0 all passed, 1 usage, 2 environment, 127 the machine crashed, 128 no progress, 129 safety.",
+  notes: "Exit codes: 0 all passed, 1 usage, 2 environment, 127 the machine crashed, 128 no progress or a finding of --costs, 129 safety.",
 });
 
 /** Throws CommandFailure "usage". */
 export function parseSimulateOptions(args: readonly string[]): ParsedSimulateOptions {
   const values = readOptions(args, SIMULATE_OPTIONS);
   if (values.help === true) return { type: "help" };
-  const speed = speedOptionsOf(values);
+  const costs = costsOf(values);
+  const speed = costs === undefined ? speedOptionsOf(values) : undefined;
   // A search has a seed of its own, and may begin with a scenario.
   const sources = [speed === undefined ? values.seed : undefined, values.seeds, values.scenario, values.story].filter(
     (value) => value !== undefined,
@@ -119,6 +125,7 @@ export function parseSimulateOptions(args: readonly string[]): ParsedSimulateOpt
       combined: values.combined === true,
       hasConsensus: values["no-consensus"] !== true,
       everyOperation: values["every-operation"] === true,
+      costs,
       speed,
       finality,
       signatures: values.bls === true ? "bls" : "fast",
@@ -130,6 +137,13 @@ export function parseSimulateOptions(args: readonly string[]): ParsedSimulateOpt
       keepGoing: values["keep-going"] === true,
     },
   };
+}
+
+function costsOf(values: { readonly costs?: boolean | undefined; readonly revision?: string | undefined }): SimulateOptions["costs"] {
+  if (values.costs !== true) return undefined;
+  const other = Object.keys(values).find((name) => !["costs", "revision", "module", "application", "json"].includes(name));
+  if (other !== undefined) throw usage(`--costs chooses its own runs, so it does not go with --${other}`);
+  return { revision: integerOf(values.revision, { name: "--revision", min: 0, max: LATEST_REVISION, fallback: LATEST_REVISION }) };
 }
 
 function checkCombined(values: Readonly<Record<string, unknown>>): void {

@@ -30,7 +30,7 @@ export const revision = defineModule({
     depositors: { key: { account: t.account }, value: { amount: t.u128, rows: t.u32 }, depth: 28 },
     totals: { key: {}, value: { records: t.u32 }, depth: 4 },
   },
-  rows: { deposits: { stake: 0.001 }, depositors: { follows: "deposits" } },
+  rows: { deposits: { stake: 0.001 }, depositors: { stake: 0.001 } },
 });
 
 /** The declaration of each revision, from 1. A released one stays, since stored chains name it. */

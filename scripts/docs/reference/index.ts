@@ -2,6 +2,7 @@
 
 import type { HelpText } from "../help_texts.ts";
 import { commandsPage } from "./commands.ts";
+import { costsPage } from "./costs.ts";
 import { configurationPage, genesisPage } from "./files.ts";
 import { metricsPage } from "./metrics.ts";
 import { resultCodesPage } from "./result_codes.ts";
@@ -17,6 +18,7 @@ export async function generateReference(helpTexts: readonly HelpText[]): Promise
     genesis: genesisPage(),
     rpc: await rpcPage(),
     "result-codes": resultCodesPage(),
+    costs: await costsPage(),
     metrics: await metricsPage(),
     sdk: sdkPage(),
   };

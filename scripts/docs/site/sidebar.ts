@@ -31,7 +31,7 @@ export const CHAPTERS: readonly Chapter[] = [
       "network deploy node monitoring validators slashing state-sync pruning shared-checks restore builder upgrades fast-finality releases new-chain",
     ),
   },
-  { title: "Reference", pages: inFolder("reference", "commands configuration genesis rpc result-codes metrics sdk") },
+  { title: "Reference", pages: inFolder("reference", "commands configuration genesis rpc result-codes costs metrics sdk") },
   { title: "Protocol", pages: inFolder("protocol", "consensus ledger sealing network storage") },
   { title: "Design", pages: ["docs/ARCHITECTURE.md", "docs/design/decisions.md", "docs/design/speed.md"] },
   { title: "Project", pages: ["CONTRIBUTING.md", "CHANGELOG.md"] },
