@@ -30,6 +30,8 @@ export interface OfferRequest extends FeeOptions {
   readonly kind: "open" | "urgent" | "sealed";
   /** Where more slots are paid for than `operations` has. */
   readonly slots?: number | undefined;
+  /** GW1: the first byte of a transaction of a module's own kind, which has no operations. */
+  readonly transactionKind?: number | undefined;
   /** X28: a sealed one whose fee must not show its content. */
   readonly isPadded?: boolean | undefined;
   /** What the sender has of the fee asset, if that is known. */
@@ -59,7 +61,7 @@ export function offerFor(request: OfferRequest): bigint | FeeError {
   if (given !== undefined) return given > (ownCap ?? given) ? "feeAboveCap" : given;
   const hidden = kind === "sealed" && request.isPadded === true && quote !== undefined ? hiddenWeightsOf(quote) : [];
   const slotGas = Math.min(CAP_GAS_PER_SLOT, Math.max(1, ...hidden.map((weight) => weight.gas)));
-  const gas = Math.max(slots * slotGas, quote === undefined ? 0 : gasOf(operations, quote));
+  const gas = Math.max(slots * slotGas, quote === undefined ? 0 : gasOf(operations, quote, request.transactionKind));
   const cost = (prices: PerDimension, used = gas): bigint => BigInt(costAt(prices, used, kind === "sealed" ? "sealed" : "open"));
   const cap = ownCap ?? BigInt(PRICE_MULTIPLE_MAX) * cost(firstFloorsOf(genesis), Math.min(gas, CAP_GAS_PER_SLOT * slots));
   const needed = cost(quote === undefined ? fixedPrices(genesis.parameters) : kind === "urgent" ? quote.floors : quote.prices);
@@ -83,8 +85,10 @@ function hiddenWeightsOf({ weights, work }: FeeQuote): FeeQuote["weights"] {
 export function gasOf(
   operations: readonly Operation[],
   { weights, furtherWeights = [] }: Pick<FeeQuote, "weights" | "furtherWeights">,
+  transactionKind?: number,
 ): number {
-  return gasOfOperations(operations, weightsOf([...weights, ...furtherWeights], { hasGasSlots: true }));
+  const all = weightsOf([...weights, ...furtherWeights], { hasGasSlots: true });
+  return transactionKind === undefined ? gasOfOperations(operations, all) : (all.transactions[transactionKind] as number);
 }
 
 /** What the chain id vouches for: the floors of the genesis plan or the fixed fees, whichever are higher, and at least 1. */

@@ -6,7 +6,6 @@ import {
   type ExecutableTransactions,
   type ExecutionResult,
   type GroupResult,
-  type NextBlock,
   type ParsedTransaction,
   type Receipts,
   TRANSACTION_KINDS,
@@ -16,8 +15,9 @@ import { assert } from "../types/assert.ts";
 import { concatBytes, toHex } from "../types/bytes.ts";
 import { type HashColumn, hashesOf } from "../types/collections/hash_column.ts";
 import { BLOCK_GAS_MAX, fixedPrices } from "../types/fees/prices.ts";
+import { BLOCK_EXPIRIES_MAX } from "../types/fees/work.ts";
 import type { ChainParameters } from "../types/genesis.ts";
-import type { AccountId, StateRoot } from "../types/ids.ts";
+import type { StateRoot } from "../types/ids.ts";
 import { EVENTS_DEPTH, RECEIPTS_DEPTH } from "../types/markets/market_proof.ts";
 import { changesOf } from "../types/revisions.ts";
 import type { OpenResult } from "../types/sealing/sealing.ts";
@@ -30,7 +30,6 @@ import { NONCE_WINDOW } from "./limits.ts";
 import { Dispatch } from "./modules/dispatch.ts";
 import { dueTransactionsOf } from "./modules/free_operations.ts";
 import { LongExecutor } from "./modules/long_executor.ts";
-import { transactionsWithProof } from "./modules/proofs.ts";
 import { ModuleRuntime } from "./modules/runtime.ts";
 import { UrgencyReader } from "./modules/urgency.ts";
 import { PAIR_BYTES, receiptPairs, rootOfPairs } from "./tables/merkle_list.ts";
@@ -43,6 +42,7 @@ import { NOT_RUN, TransactionExecutor } from "./transactions/transaction_executo
 import { TransactionReader } from "./transactions/transaction_reader.ts";
 import { revisionAt } from "./upgrades/revision_step.ts";
 import { Upgrades } from "./upgrades/upgrades.ts";
+import { BlockProofs, type ListedJob } from "./work/block_proofs.ts";
 import { type BlockWork, fixedWorkOf, NO_WORK } from "./work/block_work.ts";
 import { tailWorkOf } from "./work/tail_work.ts";
 
@@ -59,6 +59,7 @@ export class BlockExecutor {
   work: BlockWork = NO_WORK;
   readonly #state: LedgerState;
   readonly #groups: GroupExecutor;
+  readonly #proofs: BlockProofs;
 
   /** `state` is complete: genesis was applied to it, or a snapshot was loaded. */
   constructor(state: LedgerState, parameters: ChainParameters) {
@@ -80,6 +81,7 @@ export class BlockExecutor {
     runtime.calls = this.transactions;
     this.urgency = new UrgencyReader(dispatch, long, this.transactions, state.meta);
     this.#groups = new GroupExecutor({ state, runtime, executor: this.transactions, feeAsset: parameters.feeAsset });
+    this.#proofs = new BlockProofs(terms, runtime, this.#groups);
     dispatch.queries.fees = (transaction) => feesOf(transaction, terms);
     dispatch.queries.priceRises = () => meter.rises;
     dispatch.queries.gasCounter = () => gasCounterOf(meter);
@@ -91,17 +93,7 @@ export class BlockExecutor {
     dispatch.queries.fastFromHeight = () => state.tree.fastFromHeight;
     dispatch.queries.changesAt = (height) => changesOf(revisionAt(state.tree.step, height));
     dispatch.queries.dryRun = (simulation) => runtime.proofs.unverified(() => this.#groups.simulate(simulation));
-    dispatch.queries.isAwaitingProofs = (block) => runtime.hasProofs && runtime.proofs.isOffThread && this.#isAwaitingProofs(block);
-  }
-
-  /** MK45: only the handlers know which proofs pass their cheap checks and budgets, so a dry run finds the jobs. */
-  #isAwaitingProofs({ height, timeMs, rules, transactions: all }: NextBlock): boolean {
-    const { runtime } = this;
-    const transactions = transactionsWithProof(all, (id, number) => runtime.instanceOf(id)?.operations[number]?.proofOwner !== undefined);
-    const [first] = transactions;
-    if (first === undefined) return false;
-    const simulation = { height, timeMs, rules, payee: first.sender as AccountId, groups: [{ transactions, isAllOrNone: false }] };
-    return runtime.proofs.isAnyMissingIn(() => this.#groups.simulate(simulation));
+    dispatch.queries.isAwaitingProofs = (block) => this.#proofs.isAwaiting(block);
   }
 
   execute(block: ExecutableBlock): ExecutionResult {
@@ -113,6 +105,10 @@ export class BlockExecutor {
     assert(!state.undo.isOpen, "L22: no block runs after an error has left a dry run or a view unfinished");
     assert(block.bundle === undefined || built !== undefined, "L21: only a built block has a bundle");
     upgrades.requireModules(block.height);
+    const list = this.#proofs.listOf(block);
+    const listed = list ?? [];
+    const listedWork = listed.reduce((sum, { work }) => sum + work, 0);
+    runtime.proofs.beginBlock({ hasList: list !== undefined });
     runtime.beginBlock(block);
     executor.meter.beginBlock({ isBuilt: built !== undefined });
     this.#activate(block.height);
@@ -126,11 +122,11 @@ export class BlockExecutor {
     runtime.keySharing = undefined;
     const { work } = runtime.frame;
     const used = new Float64Array(block.transactions.length);
-    executor.begin(block, work.isOn ? fixedWorkOf(block) : 0);
+    executor.begin(block, work.isOn ? fixedWorkOf(block) + listedWork : 0);
     this.dispatch.reader.loadNone();
     runtime.runHooks("beforeTransactions");
     if (built !== undefined && fees !== undefined) executor.setRecipient(fees.beginBuilt(built, block));
-    const tailWork = work.isOn ? tailWorkOf(block, executor.meter.weights) : 0;
+    const tailWork = work.isOn ? Math.max(0, tailWorkOf(block, executor.meter.weights) - listedWork) : 0;
     work.beginLane({ sealedCount: block.opened.length, tailWork });
     const lane = this.#executeLane(block, used);
     work.beginBundle();
@@ -139,7 +135,8 @@ export class BlockExecutor {
     const bundle = block.bundle && this.#groups.runBundle(block.bundle);
     const bundleWork = work.spent - beforeBundle;
     work.beginTail(tailWork);
-    const outcomes = this.#executeTail(block.transactions, lane, used);
+    const outcomes = this.#executeTail(block.transactions, lane, used, listed);
+    runtime.proofs.endBlock();
     const paid = built && fees?.endBuilt();
     for (const module of hooks) module.endBlock?.(block);
     runtime.runHooks("endBlock");
@@ -180,7 +177,8 @@ export class BlockExecutor {
 
   #expireDue(timeMs: number): void {
     const state = this.#state;
-    for (let count = 0; count < state.limits.expiriesPerBlockMax; count++) {
+    const countMax = Math.min(state.limits.expiriesPerBlockMax, state.changes.pricedWork ? BLOCK_EXPIRIES_MAX : Number.POSITIVE_INFINITY);
+    for (let count = 0; count < countMax; count++) {
       const slot = state.pendings.due(timeMs);
       if (slot === 0) return;
       releasePending(state, slot, PENDING_STATES.expired);
@@ -211,22 +209,37 @@ export class BlockExecutor {
   }
 
   /** Executes what follows the lane, and returns the outcomes of both. SP7: an open transaction that is not an object does not become one. */
-  #executeTail(transactions: ExecutableTransactions, lane: readonly Outcome[], used: Float64Array): Outcome[] {
+  #executeTail(
+    transactions: ExecutableTransactions,
+    lane: readonly Outcome[],
+    used: Float64Array,
+    listed: readonly ListedJob[],
+  ): Outcome[] {
     const { work } = this.runtime.frame;
     const executor = this.transactions;
     const outcomes = [...lane];
     const span: Span = { bytes: NO_BYTES, start: 0, end: 0 };
     let hashes: HashColumn | undefined;
+    let next = 0;
     for (let position = lane.length, { length } = transactions; position < length; position++) {
       this.#advance(position);
       const before = work.spent;
-      if (transactions.locate?.(position, span) === true && span.bytes[span.start] === TRANSACTION_KINDS.open) {
+      if (next < listed.length && listed[next]?.position === position)
+        outcomes.push(this.#executeListed(transactions, listed[next++] as ListedJob));
+      else if (transactions.locate?.(position, span) === true && span.bytes[span.start] === TRANSACTION_KINDS.open) {
         hashes ??= hashesOf(transactions);
         outcomes.push(executor.executeOpen(span, hashes, position));
       } else outcomes.push(executor.outcomeOf(transactions.at(position) as ParsedTransaction));
       used[position] = work.spent - before;
     }
     return outcomes;
+  }
+
+  /** GW8. */
+  #executeListed(transactions: ExecutableTransactions, { job, position, work }: ListedJob): Outcome {
+    const { proofs, frame } = this.runtime;
+    const run = (): Outcome => this.transactions.outcomeOf(transactions.at(position) as ParsedTransaction);
+    return proofs.withListed(job, () => frame.work.withCharged(work, run));
   }
 
   /** MK35: the transaction at this position runs next. */

@@ -29,6 +29,14 @@ export const CHANGES = {
     revision: 1,
     without: "Anybody can fill some tables for little more than the fees, which locks out all other users.",
   },
+  listedProofs: {
+    revision: 1,
+    without: "A few accounts can make every node verify proofs for many seconds, beyond the budgets of hidden pools.",
+  },
+  privatePlaces: {
+    revision: 1,
+    without: "A few cents take all places of a hidden pool, and about a hundred dollars use up the ids of a private rollup.",
+  },
   dividendsAskModules: {
     revision: 1,
     without: "A dividend that is not partial skips shares in channels, rollups, private pools, bridges and applications without a warning.",

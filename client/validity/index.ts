@@ -5,10 +5,10 @@ import "../codecs.ts";
 
 import type { AccountId } from "../../types/ids.ts";
 import { SHAPE_NAMES, SHAPES, type ShapeName } from "../../types/validity/shapes.ts";
-import { validity as api } from "../../types/validity/validity.ts";
+import { ADMISSION_NONCE, validity as api } from "../../types/validity/validity.ts";
 import type { ClientExtension } from "../modules/client.ts";
 import { checkKeys, inputError, show } from "../modules/errors.ts";
-import type { ReadOptions } from "../modules/interface.ts";
+import type { ReadOptions, Receipt } from "../modules/interface.ts";
 import { idOf } from "../modules/session.ts";
 import { type Governed, govern } from "../venue/govern.ts";
 import {
@@ -73,6 +73,8 @@ export interface PrivateClient {
   }): Promise<Governed>;
   /** For the venue: ends a rollup's deposits and batches for good. Its owners exit. */
   retire(choice: RollupChoice): Promise<Governed>;
+  /** For the rollup's operator: reserves an id for an account, which needs that once 32,768 ids are used (ZK14). */
+  admit(request: RollupChoice & { readonly account: string }): Promise<Receipt>;
   /** For the rollup's operator. */
   operate(request: RollupChoice & { readonly store: OperatorStore }): Promise<Operator>;
   /** Moves money in, publicly. The first deposit opens the account, and may be "0". It shows the operator the account's view key. */
@@ -107,6 +109,7 @@ export const privateTransfers: ClientExtension<"private", PrivateClient> = {
         const { rollup } = await findRollup(context, choice);
         return govern(client, context.raw.operations.retire({ rollup }), { signal: choice.signal });
       },
+      admit: (request) => admit(context, request),
       async operate(request) {
         checkKeys(request, [...CHOICE_KEYS, "store"], "operate({ rollup: 1, store: new Map() })");
         const rollup = await findRollup(context, request);
@@ -158,6 +161,18 @@ async function create(context: Context, terms: Parameters<PrivateClient["create"
   if (!SHAPE_NAMES.includes(shape)) throw inputError(`The shape is "full" or "small", not ${show(shape)}.`);
   const { asset } = await context.client.asset(terms.asset);
   return govern(context.client, context.raw.operations.create({ asset, operator: idOf(operator, "operator"), shape }), {});
+}
+
+async function admit(context: Context, request: Parameters<PrivateClient["admit"]>[0]): Promise<Receipt> {
+  checkKeys(request, [...CHOICE_KEYS, "account"], "admit({ rollup: 1, account })");
+  const tag = idOf(request.account, "account");
+  const { rollup, operator } = await findRollup(context, request);
+  if (operator !== signerOf(context).id) throw inputError(`The operator of rollup ${rollup} is ${operator}.`);
+  // At revision 0 the same operation would open the operator's own account. Nodes quote `work` from revision 1 on.
+  const { signal } = request;
+  const { work } = await context.client.read((rpc) => rpc.fees({ signal }), { signal });
+  if (work === undefined) throw inputError("This chain has revision 0, where every account can open without being admitted.");
+  return context.client.send([context.raw.operations.open({ rollup, tag, keyNonce: ADMISSION_NONCE })], { signal });
 }
 
 async function listRollups(context: Context, options: ReadOptions | undefined): Promise<readonly PrivateRollup[]> {

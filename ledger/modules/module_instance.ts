@@ -2,7 +2,9 @@
 
 import { verifyEd25519 } from "../../crypto/ed25519_noble.ts";
 import { assert } from "../../types/assert.ts";
+import { PROOF_GAS_MIN } from "../../types/fees/work.ts";
 import type { AccountId } from "../../types/ids.ts";
+import { costsIn } from "../../types/modules/costs.ts";
 import type { ModuleApi, Values } from "../../types/modules/declaration.ts";
 import type { KeyHolder } from "../../types/sealing/key_holder.ts";
 import type { Movement } from "../bank/movement_journal.ts";
@@ -135,6 +137,8 @@ export function instantiate(
       const { name } = layout;
       const verify = Object.hasOwn(handlers.verify ?? {}, name) ? handlers.verify?.[name] : undefined;
       const proofOwner = handlers.withProof?.includes(name) === true ? { name: api.name, verifyProof } : undefined;
+      if (proofOwner !== undefined && context.changes.listedProofs && (costsIn(api).gas[name] ?? 0) < PROOF_GAS_MIN)
+        throw new TypeError(`${api.name}.${name} has a proof, so it must declare at least ${PROOF_GAS_MIN} gas`);
       return {
         ...callableOf(handlers.operations, name, "operation", work.operation, metering),
         input: new LayoutWords(layout, name),

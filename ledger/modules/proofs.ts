@@ -1,10 +1,9 @@
-/** MK44, MK45: gets the verdict on the proof of the operation under way, and finds the verdicts that a block is going to need. */
+/** MK44, MK45: gets the verdict on the proof of the operation under way, and keeps a block's verdicts until it is executed. GW8: from
+ *  revision 1 on, a block verifies only the jobs that were listed before it. */
 
-import { type ExecutableTransactions, type ParsedTransaction, TRANSACTION_KINDS } from "../../types/application.ts";
+import { sha256 } from "../../crypto/hashes.ts";
 import { assert } from "../../types/assert.ts";
-import { LONG_KINDS, SLOT } from "../../types/modules/long_operation.ts";
-import type { Span } from "../../types/transactions/plain.ts";
-import { OPERATIONS_AT } from "../transactions/transaction_bytes.ts";
+import { bytesEqual, toHex } from "../../types/bytes.ts";
 
 /** Verifies proofs off the ledger's thread. `job` is a statement with its proof, in the module's own encoding. */
 export interface ProofVerifiers {
@@ -19,10 +18,24 @@ export interface ProofOwner {
   readonly verifyProof: ((job: Uint8Array) => boolean) | undefined;
 }
 
+/** What an operation has passed to `isProven`. */
+export interface Job {
+  readonly owner: ProofOwner;
+  readonly bytes: Uint8Array;
+  /** Charges the module's budget for it, outside the operation. */
+  readonly charge: () => void;
+}
+
+type Verdict = (job: Job) => boolean;
+
 export class Proofs {
   readonly #verifiers: ProofVerifiers | undefined;
-  #mode: "execution" | "dryRun" | "polling" = "execution";
-  #isAnyMissing = false;
+  /** MK45: of the next block. A verifier remembers only its latest verdicts. */
+  readonly #verdicts = new Map<string, boolean>();
+  /** Set during a dry run. */
+  #assume: Verdict | undefined;
+  /** GW8: set while a block with a list runs. It has the job of the running transaction, until that has asked for it. */
+  #listed: { job: Job | undefined } | undefined;
 
   constructor(verifiers: ProofVerifiers | undefined) {
     this.#verifiers = verifiers;
@@ -32,55 +45,64 @@ export class Proofs {
     return this.#verifiers !== undefined;
   }
 
-  verdictOf({ name, verifyProof }: ProofOwner, job: Uint8Array): boolean {
-    if (this.#mode === "dryRun") return true;
-    if (this.#verifiers === undefined) {
-      assert(verifyProof !== undefined, `MK44: a ledger that runs ${name} was given its verifier`);
-      return verifyProof(job);
-    }
-    if (this.#mode === "execution") return this.#verifiers.wait(name, job);
-    const verdict = this.#verifiers.poll(name, job);
-    this.#isAnyMissing ||= verdict === undefined;
-    return verdict ?? true;
+  beginBlock({ hasList }: { readonly hasList: boolean }): void {
+    this.#listed = hasList ? { job: undefined } : undefined;
+  }
+
+  endBlock(): void {
+    this.#listed = undefined;
+    this.#verdicts.clear();
+  }
+
+  /** GW8: runs the transaction for which this job was listed, and charges for the job if the transaction does not. */
+  withListed<R>(job: Job, run: () => R): R {
+    const listed = this.#listed;
+    assert(listed !== undefined, "GW8: the block has a list");
+    listed.job = job;
+    const result = run();
+    if (listed.job === job) job.charge();
+    listed.job = undefined;
+    return result;
+  }
+
+  /** GW8: whether the running operation may have this job verified. */
+  admit({ bytes }: Job): boolean {
+    const listed = this.#listed;
+    if (listed === undefined) return true;
+    if (listed.job === undefined || !bytesEqual(listed.job.bytes, bytes)) return false;
+    listed.job = undefined;
+    return true;
+  }
+
+  verdictOf(job: Job): boolean {
+    const { owner, bytes } = job;
+    if (this.#assume !== undefined) return this.#assume(job);
+    if (this.#verifiers !== undefined) return this.#verdicts.get(keyOf(job)) ?? this.#verifiers.wait(owner.name, bytes);
+    assert(owner.verifyProof !== undefined, `MK44: a ledger that runs ${owner.name} was given its verifier`);
+    return owner.verifyProof(bytes);
+  }
+
+  /** The verdict if it is known. Otherwise the job is started. */
+  poll(job: Job): boolean | undefined {
+    const key = keyOf(job);
+    const verdict = this.#verdicts.get(key) ?? this.#verifiers?.poll(job.owner.name, job.bytes);
+    if (verdict !== undefined) this.#verdicts.set(key, verdict);
+    return verdict;
   }
 
   /** Nobody pays for a dry run, so it takes every proof for true. */
   unverified<R>(dryRun: () => R): R {
-    return this.#inMode("dryRun", dryRun);
+    return this.assuming(() => true, dryRun);
   }
 
-  /** Starts the jobs that the dry run asks for. Returns whether any verdict is still missing. */
-  isAnyMissingIn(dryRun: () => unknown): boolean {
-    this.#isAnyMissing = false;
-    this.#inMode("polling", dryRun);
-    return this.#isAnyMissing;
-  }
-
-  #inMode<R>(mode: "dryRun" | "polling", dryRun: () => R): R {
-    this.#mode = mode;
+  assuming<R>(verdict: Verdict, dryRun: () => R): R {
+    this.#assume = verdict;
     try {
       return dryRun();
     } finally {
-      this.#mode = "execution";
+      this.#assume = undefined;
     }
   }
 }
 
-/** The open transactions that begin with an operation for which `hasProof` holds. SP7: the others do not become objects. */
-export function transactionsWithProof(
-  transactions: ExecutableTransactions,
-  hasProof: (module: number, operation: number) => boolean,
-): ParsedTransaction[] {
-  const found: ParsedTransaction[] = [];
-  const span: Span = { bytes: new Uint8Array(0), start: 0, end: 0 };
-  for (let position = 0; position < transactions.length; position++) {
-    const isRow = transactions.locate?.(position, span) === true;
-    const { bytes } = isRow ? span : (transactions.at(position) as ParsedTransaction);
-    const start = isRow ? span.start : 0;
-    const slot = start + OPERATIONS_AT;
-    if (bytes[start] !== TRANSACTION_KINDS.open || bytes[slot] !== LONG_KINDS.head) continue;
-    if (hasProof(bytes[slot + SLOT.module] as number, bytes[slot + SLOT.operation] as number))
-      found.push(transactions.at(position) as ParsedTransaction);
-  }
-  return found;
-}
+const keyOf = ({ owner, bytes }: Job): string => `${owner.name} ${toHex(sha256(bytes))}`;

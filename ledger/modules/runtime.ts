@@ -71,7 +71,9 @@ export class ModuleRuntime implements DeclaredModules {
   /** MK28: of the running operation. */
   #certified: { readonly verify: VerifyHook; readonly payload: Uint32Array } | undefined;
   /** MK44: of the running operation, until it has asked for its verdict. */
-  #proofOwner: ProofOwner | undefined;
+  #proving:
+    | { readonly owner: ProofOwner; readonly instance: ModuleInstance; readonly operation: Callable<Uint32Array, number> }
+    | undefined;
   #charge: (() => void) | undefined;
   #issuer: Issuer | undefined;
   readonly #state: LedgerState;
@@ -194,25 +196,28 @@ export class ModuleRuntime implements DeclaredModules {
   ): number {
     this.#enter(transaction);
     this.#certified = operation.verify && { verify: operation.verify, payload };
-    this.#proofOwner = operation.proofOwner;
+    this.#proving = operation.proofOwner && { owner: operation.proofOwner, instance, operation };
     const code = this.#runInScope(instance, operation, payload);
-    if (code !== 0 && this.#charge !== undefined)
-      this.runHook({ ...operation, metering: instance.metering && { ...instance.metering, counts: "own" }, run: this.#charge }, undefined);
+    if (code !== 0) this.#charge?.();
     this.#certified = undefined;
-    this.#proofOwner = undefined;
+    this.#proving = undefined;
     this.#charge = undefined;
     this.frame.transaction = undefined;
     return code;
   }
 
-  #isProven(job: Uint8Array, charge: () => void): boolean {
-    const owner = this.#proofOwner;
-    if (owner === undefined) throw new TypeError("only an operation in `withProof` can call isProven, and only once");
-    this.#proofOwner = undefined;
+  #isProven(bytes: Uint8Array, charge: () => void): boolean {
+    if (this.#proving === undefined) throw new TypeError("only an operation in `withProof` can call isProven, and only once");
+    const { owner, instance, operation } = this.#proving;
+    this.#proving = undefined;
+    const hook = { ...operation, metering: instance.metering && { ...instance.metering, counts: "own" as const }, run: charge };
+    // GW8: a plan may have replaced the handlers that listed the job.
+    const job = { owner, bytes, charge: () => void (this.#instances.includes(instance) && this.runHook(hook, undefined)) };
+    if (!this.proofs.admit(job)) this.frame.abort(MODULE_CODES.workExceeded);
     charge();
-    this.#charge = charge;
+    this.#charge = job.charge;
     try {
-      return this.proofs.verdictOf(owner, job);
+      return this.proofs.verdictOf(job);
     } catch (error) {
       // A verifier that fails has given no verdict.
       return this.frame.halt(error);

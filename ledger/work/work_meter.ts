@@ -112,6 +112,8 @@ export class WorkMeter {
     this.spent += work;
     this.hooks[this.owner] = (this.hooks[this.owner] as number) + work;
     if (this.spent > this.#limit) this.isExceeded = true;
+    // GW4: the recorded movements of a fee come before the allowance.
+    if (this.owner === NOBODY && !this.isLimited) this.#blockLeft -= work;
   }
 
   /** Outside transactions and other modules' hooks, the work from now on is that of this module's hooks. Returns the owner to restore. */
@@ -141,6 +143,17 @@ export class WorkMeter {
     const room = this.isLimited ? Math.max(0, this.#blockLeft - this.#kept - used) : UNLIMITED;
     if (FUEL_GAS_WORK * gas > room) this.isExceeded = true;
     this.#blockLeft -= Math.min(room, FUEL_GAS_WORK * gas);
+  }
+
+  /** GW8: runs a transaction for which the block was charged this much beforehand. The block gets none of it back. */
+  withCharged<R>(work: number, run: () => R): R {
+    const [left, kept] = [this.#blockLeft, this.#kept];
+    this.#blockLeft += work;
+    this.#kept += work;
+    const result = run();
+    this.#blockLeft = Math.min(left, this.#blockLeft);
+    this.#kept = Math.min(kept, this.#kept);
+    return result;
   }
 
   /** GW2: runs an operation with prepaid gas, which uses the work that this has bought before the transaction's allowance. */

@@ -11,6 +11,8 @@ export const builders = defineModule({
   id: 3,
   name: "builders",
   version: 1,
+  // A registration may search the whole table for a free record.
+  gas: { builderRegister: 8 },
   parameters: { bondMin: t.u128 },
   legacy: {
     field: "builders",

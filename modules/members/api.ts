@@ -6,10 +6,15 @@ import { defineModule } from "../../types/modules/declaration.ts";
 import { t } from "../../types/schema/index.ts";
 import { MEMBER_CODES, REPORT_CODES } from "./codes.ts";
 
+/** GW1: each checks two BLS signatures. */
+export const REQUEST_GAS = 1_024;
+const REPORT_GAS = 1_024;
+
 export const members = defineModule({
   id: 2,
   name: "members",
   version: 1,
+  gas: { request: REQUEST_GAS, report: REPORT_GAS },
   /** As a plan gives them (UP10). A `bondMin` of 0 means admission by votes. */
   parameters: {
     epochMsMin: t.u64,

@@ -6,7 +6,7 @@ import type { PreparedTransaction } from "../../client/open.ts";
 import type { Rpc } from "../../client/rpc.ts";
 import { usageFailure } from "../command/failure.ts";
 
-type Request = Pick<OfferRequest, "genesis" | "operations" | "slots" | "available">;
+type Request = Pick<OfferRequest, "genesis" | "operations" | "slots" | "transactionKind" | "available">;
 
 /** A decimal in whole units of the fee asset. */
 export const feeCapOf = (): string | undefined => process.env.SEALSTONE_FEE_CAP?.trim() || undefined;

@@ -231,7 +231,7 @@ function createStage(cluster: SimulatedCluster, { nodes }: EpochScenario, { onFa
         sender: accountOf(node),
         nonce,
         expiryHeight: Height.of(1_000_000),
-        feeMax: 100n,
+        feeMax: 100_000n,
         operation,
       };
       const signature = world.ed25519.sign(world.ed25519SecretKeys[node] as Uint8Array, memberRequestSigningBytes(request));

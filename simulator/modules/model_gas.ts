@@ -15,6 +15,9 @@ const CONTINUATION = 129;
 /** Of the markets: `cancel` and `cancelAll`. */
 const CANCELS: readonly number[] = [39, 40];
 
+/** Stands for a transaction of a module's own kind, which has no slots. */
+export type StandIn = Operation & { readonly gas?: number };
+
 export const allowanceOf = (gas: number): number => 8 * gas + 64;
 
 export const runsWithoutWork = ({ kind }: Operation): boolean => kind === GAS_SLOT || CANCELS.includes(kind);
@@ -30,7 +33,8 @@ export function modelGasOf(slots: readonly Operation[], apis: readonly ModuleApi
   return runs.reduce((sum, run) => sum + Math.max(run.length, declaredGasOf(run[0] as Operation, apis)), 0);
 }
 
-function declaredGasOf({ kind, index }: Operation, apis: readonly ModuleApi[]): number {
+function declaredGasOf({ kind, index, gas }: StandIn, apis: readonly ModuleApi[]): number {
+  if (gas !== undefined) return gas;
   if (kind === GAS_SLOT) return index;
   if (kind === HEAD && index === 0) return 1_024;
   for (const api of apis) {

@@ -157,7 +157,7 @@ export class LedgerModel {
     this.#hashOf = block.hashOf;
     this.kernel.enterBlock(block);
     if (this.kernel.hasModules) this.#history ??= new ModelHistory(block.height);
-    this.#pendings.expire();
+    this.#pendings.expire({ isPriced: this.kernel.pricedFromHeight !== undefined });
     for (const each of this.modules) each.beginBlock?.(block);
     this.kernel.runHooks("beginBlock");
     this.#recipient = firstDefined(this.modules, (each) => each.feeRecipient?.());

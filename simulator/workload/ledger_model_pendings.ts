@@ -45,12 +45,14 @@ export class ModelPendings {
   }
 
   /** Expires the transfers that are due, earliest first, up to the limit for one block. */
-  expire(): void {
+  expire({ isPriced }: { readonly isPriced: boolean }): void {
     const { pendings } = this.#ledger.state;
     const due = [...this.#expiring]
       .filter((at) => this.#isDue(pendings[at] as ModelPending))
       .sort((left, right) => (pendings[left]?.expiresAt ?? 0) - (pendings[right]?.expiresAt ?? 0) || left - right);
-    for (const at of due.slice(0, this.#ledger.limits.expiriesPerBlockMax)) this.#resolve(at, EXPIRED, 0n);
+    // GW9.
+    const countMax = Math.min(this.#ledger.limits.expiriesPerBlockMax, isPriced ? 1_024 : due.length);
+    for (const at of due.slice(0, countMax)) this.#resolve(at, EXPIRED, 0n);
   }
 
   /** Returns all conditions that fail. If there are none, the operation has been executed. */

@@ -13,6 +13,10 @@ export const MOVEMENT_WORK = 20;
 /** GW1: of a long operation that declares none, and of a plan, which may have 128 signatures. */
 export const GAS_DEFAULT = 128;
 export const PLAN_GAS = 1_024;
+/** GW8: the least gas of an operation with a proof. */
+export const PROOF_GAS_MIN = 1_024;
+/** GW9: the pending transfers that expire in one block. */
+export const BLOCK_EXPIRIES_MAX = 1_024;
 /** GW7. */
 export const BUNDLE_GAS_MAX = 16_384;
 export const LANE_SEALED_MAX = 512;

@@ -20,6 +20,7 @@ import {
   NOTE_BYTES,
   POOL_ACCOUNTS_MAX,
   POOLS_LIVE_MAX,
+  POOLS_MAX,
   RESULTS_KEPT,
   TAKEOVER_POSITIONS_MAX,
 } from "./terms.ts";
@@ -101,6 +102,20 @@ export const hidden = defineModule({
   id: 23,
   name: "hidden",
   version: 1,
+  // GW8: the gas of a proof covers its verifying.
+  gas: {
+    retirePool: 8_192,
+    deposit: 64,
+    withdraw: 4_096,
+    close: 256,
+    order: 8_192,
+    deal: 8_192,
+    renew: 4_096,
+    take: 4_096,
+    share: 1_024,
+    reveal: 512,
+  },
+  hookWork: 16_384,
   needs: [markets, venue, margin],
   /** What a new account pays to the venue, in the fee asset, and the dispute time for which an auction waits for its opening and a
    *  margin pool stays at an edge. `pools` (`formatPoolList`) open by themselves. */
@@ -177,7 +192,7 @@ export const hidden = defineModule({
     holders: "operator",
     pools: "operator",
     live: "operator",
-    accounts: { deposit: true },
+    accounts: { deposit: true, max: POOLS_MAX * POOL_ACCOUNTS_MAX },
     bands: { follows: "accounts" },
     auctions: "operator",
     orders: { follows: "accounts" },

@@ -5,6 +5,8 @@ export const POOLS_LIVE_MAX = 16;
 /** Retired ones included. The tables have room for all their accounts and results. */
 export const POOLS_MAX = 8_000;
 export const POOL_ACCOUNTS_MAX = 64;
+/** HO15: the deposit of an account rises as if the pool had so many places. */
+export const POOL_ACCOUNTS_PRICED = 32;
 /** HO1: a pool holds less than this of each asset. */
 export const POOL_GRAINS_LIMIT = 2 ** 48;
 /** HO7 rounds each lot to a grain, so a lot has at least so many grains, and is worth as many. */

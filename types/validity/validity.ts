@@ -13,6 +13,10 @@ export const ROLLUPS_MAX = 4;
 /** Retired ones included. */
 export const ROLLUP_NUMBER_MAX = 100;
 export const URL_BYTES_MAX = 120;
+/** ZK14: anybody may take so many ids of a rollup. The others are for accounts that its operator admits. */
+export const PUBLIC_IDS = 2 ** 15;
+/** ZK14: the operator's `open` with this `keyNonce` admits the account in `tag`. */
+export const ADMISSION_NONCE = 2n ** 128n - 1n;
 
 const [rollup, id, amount] = [t.u32, t.u16, t.u128];
 const terms = { operator: t.account, asset: t.u32, shape: t.enum(...SHAPE_NAMES) };
@@ -57,7 +61,7 @@ export const validity = defineModule({
   id: 22,
   name: "validity",
   version: 1,
-  gas: { settle: 1_024 },
+  gas: { retire: 32, setUrl: 32, open: 32, deposit: 32, settle: 16_384, exit: 32, claim: 256 },
   needs: [venue],
   parameters,
   tables: {
@@ -66,7 +70,7 @@ export const validity = defineModule({
     owners: { key: { rollup, owner: t.account }, value: { id }, ordered: true },
     clock: DISPUTE_CLOCK,
   },
-  rows: { rollups: "operator", accounts: { deposit: true }, owners: { follows: "accounts" } },
+  rows: { rollups: "operator", accounts: { deposit: true, max: ROLLUP_NUMBER_MAX * ID_MAX }, owners: { follows: "accounts" } },
   operations: {
     create: terms,
     retire: { rollup },

@@ -19,12 +19,14 @@ export class PlainBudget {
 
   follow(
     { sender, name, input }: { readonly sender: string; readonly name: string; readonly input: Values },
-    { code, timeMs, bucketMs }: AfterBlock & { readonly code: number | undefined },
+    { code, timeMs, bucketMs, isListed }: AfterBlock & { readonly code: number | undefined; readonly isListed: boolean },
   ): void {
     if (name === "share" || !("proof" in input)) return;
     const account = `${sender} in pool ${input.pool}`;
-    if (code === 0 || code === hidden.errors.badProof.code) this.#verifiedAtMs.set(account, timeMs);
-    if (code !== hidden.errors.busy.code) return;
+    const isBusy = code === hidden.errors.busy.code;
+    // GW8: a listed proof is charged whatever its result.
+    if (code === 0 || code === hidden.errors.badProof.code || (isListed && !isBusy)) this.#verifiedAtMs.set(account, timeMs);
+    if (!isBusy) return;
     const idleMs = timeMs - (this.#verifiedAtMs.get(account) ?? Number.NEGATIVE_INFINITY);
     const isExempt = name === "take" || (name === "withdraw" && input.rate === 0);
     check(idleMs < RESERVE_EVERY_MS || bucketMs < PROOF_MS_MAX, `HO9: ${account} was denied the reserve`);

@@ -1,5 +1,5 @@
 /** HO13: a seeded run of one ledger against the model. Prices drift and jump, holders are late or send false shares, the key is reshared
- *  and replaced, and a second ledger joins from a snapshot. */
+ *  and replaced, and a second ledger joins from a snapshot. Even seeds have revision 1. */
 
 import { encodeScalar } from "../../../crypto/hidden/scalars.ts";
 import { BTC, type Plan, START_PRICE } from "../../margin/sim/world.ts";
@@ -13,7 +13,7 @@ export interface Comparison {
 }
 
 export function compareHidden({ seed, seconds }: { readonly seed: number; readonly seconds: number }): Comparison {
-  const world = new HiddenWorld({ seed });
+  const world = new HiddenWorld({ seed, revision: seed % 2 === 0 ? 1 : 0 });
   const crowd = new Crowd(world.tools, world.stream, NAMES.map(personOf));
   try {
     for (let second = 0; second < seconds; second++) {

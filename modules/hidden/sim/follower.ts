@@ -17,6 +17,8 @@ import { BrokenRule, check, type PlainAccount, PlainPool, percent } from "./mode
 import { decodeNote, holdingsOf } from "./notes.ts";
 import { eventsOf, type MemberView, type PoolView, query, type Tables, tablesOf } from "./views.ts";
 
+const HOOK_WORK = 16_384;
+
 /** The operation of the hidden module that is all of this open transaction, if there is one. */
 export function readOperation(bytes: Uint8Array): { readonly sender: string; readonly name: string; readonly input: Values } | undefined {
   const decoded = signedTransactionCodec.decode(bytes);
@@ -85,16 +87,17 @@ export class HiddenFollower implements Follower {
   }
 
   /** By transaction. An owner's note says whether its proof should hold. */
-  #readInputs({ transactions, timeMs }: ExecutableBlock, { receipts }: ExecutionResult): ReadonlyMap<string | undefined, Values> {
+  #readInputs({ transactions, timeMs, height }: ExecutableBlock, { receipts }: ExecutionResult): ReadonlyMap<string | undefined, Values> {
     const inputs = new Map<string | undefined, Values>();
     const { bucketMs = 0 } = query(this.#ledger, "status", {}) ?? {};
+    const isListed = this.#ledger.query("changesAt", height).listedProofs;
     for (const [position, { hash, bytes }] of transactions.slice().entries()) {
       const operation = readOperation(bytes);
       if (operation === undefined) continue;
       inputs.set(hash, operation.input);
       const note = operation.input.note instanceof Uint8Array ? decodeNote(operation.input.note) : undefined;
       const code = receipts.at(position)?.operationCodes[0];
-      this.#budget.follow(operation, { code, timeMs, bucketMs });
+      this.#budget.follow(operation, { code, timeMs, bucketMs, isListed });
       if (code === hidden.errors.badProof.code) this.#count("badProof");
       check(note?.isFalse !== true || code !== 0, `ZK3, HO3: a false ${operation.name} of ${operation.sender} was accepted`);
       check(
@@ -111,8 +114,10 @@ export class HiddenFollower implements Follower {
       pool.members.length === accounts.size && pool.accounts === accounts.size,
       `HO1: pool ${pool.pool} has other accounts than the model`,
     );
+    // HO14: a pool that waits for the hooks' work is paused.
+    const isWaiting = !pool.hasIndex && (this.#ledger.query("work").hooks[hidden.name] ?? 0) >= HOOK_WORK;
     for (const member of pool.members) this.#checkAccount(pool, member, accounts.get(member.owner) as PlainAccount);
-    for (const { owner, status, band } of isInGrace ? [] : pool.members) {
+    for (const { owner, status, band } of isInGrace || isWaiting ? [] : pool.members) {
       const isFar = band === null || Math.min(pool.value - band.low, band.high - pool.value) > percent(pool, 4);
       check(status !== "free" || isFar, `PM3: ${owner} in pool ${pool.pool} should have lapsed`);
     }

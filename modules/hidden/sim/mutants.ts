@@ -102,4 +102,22 @@ export const MUTANTS: readonly Mutant[] = [
     needs: "The audit: no result or pool changes, and the module's account only has more than it owes.",
     test: "modules/hidden/test/margin.test.ts",
   },
+  {
+    ...inState("auctions", "HO14"),
+    name: "all-auctions-close-at-once",
+    find: "auction.closesAtMs && work.canStep",
+    replace: "auction.closesAtMs",
+    what: "One block adds up the orders of all pools.",
+    needs: "Dozens of orders in auctions that close together.",
+    test: "modules/hidden/test/bounded_blocks.test.ts",
+  },
+  {
+    ...inState("pools", "HO14"),
+    name: "waiting-pool-is-not-paused",
+    find: "{ ...before, hasIndex: false }",
+    replace: "before",
+    what: "A pool that waits for the hooks' work deals at its old v.",
+    needs: "Dozens of positions in pools that are wound up together.",
+    test: "modules/hidden/test/bounded_blocks.test.ts",
+  },
 ];

@@ -18,6 +18,7 @@ import { localErrorOf } from "../../../types/modules/result_codes.ts";
 import type { KeyHolder, KeySharing } from "../../../types/sealing/key_holder.ts";
 import type { KeyId } from "../../../types/sealing/sealing.ts";
 import { BTC, COIN, idOf, MarginWorld, order, type Plan, SPOT, START_PRICE, USD } from "../../margin/sim/world.ts";
+import { state as revisionState } from "../../revision/state/index.ts";
 import { hidden } from "../api.ts";
 import { type Action, slotsOfAction } from "./actions.ts";
 import { HiddenFollower } from "./follower.ts";
@@ -51,6 +52,8 @@ export interface HiddenOptions {
   /** Null: genesis does not activate the module. */
   readonly parameters?: Values | null;
   readonly traders?: readonly string[];
+  /** 0 unless given. */
+  readonly revision?: 0 | 1;
 }
 
 export class HiddenWorld {
@@ -64,10 +67,10 @@ export class HiddenWorld {
   #secret = 0n;
   #secretShares: readonly Uint8Array[] = [];
 
-  constructor({ seed = 1, state, parameters = PARAMETERS, traders = [] }: HiddenOptions = {}) {
+  constructor({ seed = 1, state, parameters = PARAMETERS, traders = [], revision = 0 }: HiddenOptions = {}) {
     const later = [{ state: state ?? stateWithTokens, ...(parameters && { parameters }) }];
     this.chain = new MarginWorld({
-      later,
+      later: revision === 0 ? later : [...later, { state: revisionState, parameters: { recordDeposit: 1_000n, recordsMax: 0 } }],
       jump: "50%",
       terms: { initialPpm: 500_000 },
       traders: ["frank", "maker", ...traders],

@@ -29,6 +29,7 @@ import {
   NO_BYTES,
   NOBODY,
   type Outcome,
+  WORK,
 } from "./context.ts";
 import { dropRequest, requestOpening } from "./openings.ts";
 import { commitmentsOf, scopeOf, verify } from "./proofs.ts";
@@ -66,17 +67,19 @@ export function order(
   return "ok";
 }
 
-/** At the end of each block: closes the auction, gives up on its opening, or begins the next one. */
+/** At the end of each block: closes the auction, gives up on its opening, or begins the next one. HO14: it may close late, and
+ *  takes no orders meanwhile. */
 export function advanceAuction(context: HiddenContext, pool: number): void {
-  const { tables, block, parameters } = context;
+  const { tables, block, parameters, work } = context;
   const auction = tables.auctions.get({ pool });
   if (auction?.isClosed === true) {
     const waitedMs = disputeTimeOf(tables.clock) - entryOf(tables.requests, { request: auction.request }).sinceMs;
-    if (waitedMs >= parameters.patienceMs) voidAuction(context, pool, "notOpened");
-  } else if (auction !== undefined && block.timeMs >= auction.closesAtMs) {
+    if (waitedMs >= parameters.patienceMs && work.canStep) voidAuction(context, pool, "notOpened");
+  } else if (auction !== undefined && block.timeMs >= auction.closesAtMs && work.canStep) {
     if (auction.orders < AUCTION_ORDERS_MIN) voidAuction(context, pool, "tooFewOrders");
     else {
       const request = requestOpening(context, { pool, owner: NOBODY }, sumsOf(context, pool));
+      work.chargeAfter(WORK.summing * auction.orders);
       tables.auctions.put({ pool }, { ...auction, isClosed: true, request });
     }
   }
@@ -121,6 +124,7 @@ export function settleAuction(context: HiddenContext, number: number, sums: read
       change: "filled",
       factors: encodeFactors(factors),
     });
+    context.work.chargeAfter(WORK.filling);
   }
   const feeOf = (asset: "size" | "cash"): number =>
     Number(factors.reduce((fee, each, level) => fee - each[asset] * BigInt(sums[level] ?? 0), 0n));
@@ -147,6 +151,7 @@ function endAuction(context: HiddenContext, pool: number, ending: Ending, sums: 
   }
   const result = { ...ending, orders, closedAtMs: Math.min(closesAtMs, block.timeMs), settledAtMs: block.timeMs };
   const kept = resultsIn(context, pool);
+  context.work.chargeAfter(WORK.unlocking * orders + WORK.row * RESULTS_KEPT);
   if (kept[0] !== undefined && kept.length === RESULTS_KEPT) tables.results.delete(kept[0].key);
   tables.results.put({ pool, number }, { ...result, mid, sums });
   context.emit.auctionEnded({ pool, auction: number, ...result });

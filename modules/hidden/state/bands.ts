@@ -4,7 +4,7 @@ import { combinePoints } from "../../../crypto/hidden/commitments.ts";
 import { fromHex, toHex } from "../../../types/bytes.ts";
 import type { BandRecord, PoolRecord } from "../../../types/hidden/hidden.ts";
 import { BAND_RATES, type Band, PERCENT, percentOf } from "../../../types/hidden/terms.ts";
-import { type AccountKey, changeAccount, entryOf, type HiddenContext, NO_POINT } from "./context.ts";
+import { type AccountKey, changeAccount, entryOf, type HiddenContext, NO_POINT, WORK } from "./context.ts";
 import { dropRequest, requestOpening } from "./openings.ts";
 
 /** PM5. */
@@ -35,6 +35,7 @@ export function lapse(
   context.emit.lapsed({ ...key, value });
   const request = requestOpening(context, key, { commitments: fromHex(account.size), points: fromHex(account.sizePoint) });
   tables.bands.put(key, { ...band, request });
+  context.work.chargeAfter(WORK.lapse);
 }
 
 export function noteOpenedSize(context: HiddenContext, key: AccountKey, lots: number): void {
@@ -56,6 +57,7 @@ export function closePosition(context: HiddenContext, key: AccountKey, price: nu
   dropBand(context, key);
   const closed = { cash: toHex(cash), size: NO_POINT, sizePoint: NO_POINT, status: "free", change: "closed", closedAt: price } as const;
   changeAccount(context, key, { ...account, ...closed });
+  context.work.chargeAfter(WORK.closing);
 }
 
 function dropBand(context: HiddenContext, key: AccountKey): void {

@@ -37,6 +37,21 @@ export const NO_POINT: string = ZERO_HASH;
 export const NOBODY = NO_POINT as AccountId;
 export const NO_BYTES = new Uint8Array(0);
 
+/** HO14: the work of what grows with a pool or with the validators. It is counted afterwards, so that it fails no operation. */
+export const WORK = {
+  /** To read or delete a row. */
+  row: 4,
+  lapse: 64,
+  /** For each position that is closed. */
+  closing: 192,
+  /** For each order: to add it to the sums, to fill it, and to unlock its account. */
+  summing: 640,
+  filling: 1_152,
+  unlocking: 32,
+  /** For each point of each share that is combined. */
+  combining: 64,
+} as const;
+
 const NO_COUNTERS: Counters = { pools: 0, versions: 0, requests: 0, opened: 0, usedMs: 0, usedAtMs: 0 };
 
 export const countersOf = ({ tables }: HiddenContext): Counters => tables.counters.get(ONLY) ?? NO_COUNTERS;

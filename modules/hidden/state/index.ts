@@ -2,6 +2,7 @@
 
 import { decoded, type Handlers, implement, type ModuleState } from "../../../ledger/modules/interface.ts";
 import { parsePoolList } from "../../../types/hidden/pool_list.ts";
+import { POOL_ACCOUNTS_PRICED } from "../../../types/hidden/terms.ts";
 import { advanceDisputeTime } from "../../../types/modules/dispute_time.ts";
 import { hidden } from "../api.ts";
 import { close, deposit, payVenue, withdraw } from "./accounts.ts";
@@ -39,6 +40,10 @@ function handlersOf(context: HiddenContext): Handlers<typeof hidden> {
       share: decoded(context, "share", (input) => share(context, input)),
       reveal: decoded(context, "reveal", (input) => reveal(context, input, useAmounts)),
     },
+    // HO15. The pool has counted the new account already.
+    ...(context.changes.privatePlaces && {
+      fullness: { accounts: ({ pool }) => ({ used: entryOf(tables.pools, { pool }).accounts - 1, max: POOL_ACCOUNTS_PRICED }) },
+    }),
     withProof: ["withdraw", "order", "deal", "renew", "take"],
     // HO9: by MK28 an operation with this hook stands alone, so one transaction cannot repeat its multiplications.
     verify: { close: () => true, share: () => true, reveal: () => true },

@@ -11,7 +11,7 @@ import { type AccountId, ValidatorIndex } from "../../../types/ids.ts";
 import { VALIDATORS_MAX } from "../../../types/limits.ts";
 import { disputeTimeOf } from "../../../types/modules/dispute_time.ts";
 import type { KeySharing } from "../../../types/sealing/key_holder.ts";
-import { type AccountKey, count, entryOf, type HiddenContext, NO_BYTES, ONLY, type Outcome } from "./context.ts";
+import { type AccountKey, count, entryOf, type HiddenContext, NO_BYTES, ONLY, type Outcome, WORK } from "./context.ts";
 
 type Sums = Pick<RequestRecord, "commitments" | "points">;
 
@@ -71,6 +71,7 @@ export function share(context: HiddenContext, input: HiddenInput<"share">): Outc
   const masks = combineShares(
     given.map(({ key, value }) => ({ validator: ValidatorIndex.of(key.index), shares: partsOf(value.shares, POINT_BYTES) })),
   );
+  context.work.chargeAfter(WORK.combining * given.length * masks.length);
   const points = partsOf(request.points, POINT_BYTES);
   const unmasked = partsOf(request.commitments, POINT_BYTES).map((commitment, index) =>
     isIdentity(points[index] as Uint8Array) ? commitment : subtractPoints(commitment, masks.shift() as Uint8Array),
@@ -105,5 +106,7 @@ function sharesOf({ tables }: HiddenContext, request: number): ReturnType<Hidden
 }
 
 function dropShares(context: HiddenContext, request: number): void {
-  for (const { key } of sharesOf(context, request)) context.tables.shares.delete(key);
+  const shares = sharesOf(context, request);
+  for (const { key } of shares) context.tables.shares.delete(key);
+  context.work.chargeAfter(2 * WORK.row * shares.length);
 }

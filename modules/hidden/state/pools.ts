@@ -21,7 +21,7 @@ import { STATUS } from "../../margin/state/service.ts";
 import { payVenue } from "./accounts.ts";
 import { midOf, voidAuction } from "./auctions.ts";
 import { closePosition, lapse } from "./bands.ts";
-import { count, entriesIn, entryOf, type HiddenContext, type HiddenError, ONLY, type Outcome } from "./context.ts";
+import { count, entriesIn, entryOf, type HiddenContext, type HiddenError, ONLY, type Outcome, WORK } from "./context.ts";
 
 type Reason = Parameters<HiddenContext["emit"]["poolRetired"]>[0]["reason"];
 type KindTerms = Pick<PoolRecord, "kind" | "feePpm" | "collectMs" | "value" | "lotValue" | "hasIndex" | "fundingBase">;
@@ -94,15 +94,20 @@ export function retire(context: HiddenContext, number: number, reason: Reason): 
 
 /** At the start of each block, after margin has moved its marks. */
 export function advanceValue(context: HiddenContext, number: number, before: PoolRecord): void {
-  const { tables, parameters } = context;
+  const { tables, parameters, work } = context;
+  // HO14: a pool that waits is paused, so nobody deals or withdraws at an old v.
+  const wait = (): void => tables.pools.put({ pool: number }, { ...before, hasIndex: false });
+  const loseValue = (): void => (work.canStep ? retire(context, number, "noValue") : wait());
   const mark = markOf(context, before.market);
-  if (mark === undefined) return retire(context, number, "noValue");
+  if (mark === undefined) return loseValue();
   const lotValue = before.lots * mark.lotValue;
   const target = lotValue - before.lots * (mark.funding - before.fundingBase);
-  if (target < 1 || lotValue < 1 || Math.max(target, lotValue) >= LOT_GRAINS_LIMIT) return retire(context, number, "noValue");
+  if (target < 1 || lotValue < 1 || Math.max(target, lotValue) >= LOT_GRAINS_LIMIT) return loseValue();
   const isAtRest = !before.isHeld && before.graceUntilMs === 0;
   if (isAtRest && target === before.value && lotValue === before.lotValue && mark.hasIndex === before.hasIndex) return;
+  if (!work.canStep) return wait();
   const bands = entriesIn(tables.bands, number);
+  work.chargeAfter(WORK.row * bands.length);
   const edges = bands.map(({ value }) => edgesOf(value));
   const value = Math.min(Math.max(target, ...edges.map(({ low }) => low)), ...edges.map(({ high }) => high));
   const valuation: Valuation = { value, lotValue };

@@ -32,17 +32,25 @@ export function bucketMsOf(context: HiddenContext): number {
 /** Charges the sender's account or the bucket. With `isExempt` the account may pass an empty bucket once a minute. */
 export function verify(context: HiddenContext, job: Job, { key, account }: Member, { isExempt }: { readonly isExempt: boolean }): Outcome {
   const { tables, block } = context;
-  const leftMs = bucketMsOf(context) - PROOF_MS[job.statement.type];
-  const draw = (): void =>
-    tables.counters.put(ONLY, { ...countersOf(context), usedMs: BUCKET.capacityMs - leftMs, usedAtMs: block.timeMs });
+  const ms = PROOF_MS[job.statement.type];
+  const leftMs = bucketMsOf(context) - ms;
+  // GW8: both may run on a later state, in which the bucket is emptier or the account is closed.
+  const draw = (): void => {
+    const usedMs = BUCKET.capacityMs - Math.max(0, bucketMsOf(context) - ms);
+    tables.counters.put(ONLY, { ...countersOf(context), usedMs, usedAtMs: block.timeMs });
+  };
+  const useTurn = (turn: "reserveAtMs" | "exemptAtMs", everyMs: number): void => {
+    const present = tables.accounts.get(key);
+    if (present !== undefined) tables.accounts.put(key, { ...present, [turn]: block.timeMs + everyMs });
+  };
   const verdictAfter = (charge: () => void): Outcome => (context.isProven(encodeJob(job), charge) ? "ok" : "badProof");
   if (leftMs >= BUCKET.reserveMs) return verdictAfter(draw);
   if (leftMs >= 0 && block.timeMs >= account.reserveAtMs) {
     return verdictAfter(() => {
       draw();
-      tables.accounts.put(key, { ...account, reserveAtMs: block.timeMs + BUCKET.reserveEveryMs });
+      useTurn("reserveAtMs", BUCKET.reserveEveryMs);
     });
   }
   if (!isExempt || block.timeMs < account.exemptAtMs) return "busy";
-  return verdictAfter(() => tables.accounts.put(key, { ...account, exemptAtMs: block.timeMs + BUCKET.exemptEveryMs }));
+  return verdictAfter(() => useTurn("exemptAtMs", BUCKET.exemptEveryMs));
 }

@@ -12,3 +12,9 @@ t.test("HO12, HO13: a seeded run keeps the invariants, and reaches every step of
   const steps = ["auctionEnded settled", "dealt", "renewed", "lapsed", "sizeOpened", "takenOver", "withdrawn", "accountClosed"];
   for (const step of [...steps, "falseMessage", "badProof", "poolRetired keyReplaced"]) t.ok(reached.has(step), step);
 });
+
+t.test("HO13, GW8: so does a run at revision 1, whose proofs are listed before each block", async (t) => {
+  const { difference, reached } = compareHidden({ seed: 2, seconds: 12 });
+  t.equal(difference, undefined);
+  for (const step of ["auctionEnded settled", "dealt", "withdrawn", "badProof"]) t.ok(reached.has(step), step);
+});

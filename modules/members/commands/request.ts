@@ -22,6 +22,7 @@ import { readTextFile } from "../../../node/config/text_file.ts";
 import { loadBlsSuite } from "../../../node/machine/bls_suite.ts";
 import { sealingPublicKeyOf } from "../../../node/machine/sealing_setup.ts";
 import { loadSealingSuite } from "../../../node/machine/sealing_suite.ts";
+import { TRANSACTION_KINDS } from "../../../types/application.ts";
 import { toHex } from "../../../types/bytes.ts";
 import type { Genesis } from "../../../types/genesis.ts";
 import { type AccountId, type ChainId, parseHash, type StoreId } from "../../../types/ids.ts";
@@ -255,7 +256,7 @@ async function send(
   if (isCatchingUp === true)
     throw new CommandFailure("environment", `${nameOf(node)} is catching up, at height ${finalHeight}; ask again when it has caught up`);
   const account = await accountOf(owner.id);
-  const priced = { genesis, operations: [], slots: 1, available: account.available };
+  const priced = { genesis, operations: [], slots: 1, transactionKind: TRANSACTION_KINDS.member, available: account.available };
   const fee = await advisedOffer(rpc, priced);
   const isIssuer = genesis.assets.some(({ asset, issuer }) => asset === feeAsset && issuer === owner.id);
   const isRegistration = operation.type === "register";

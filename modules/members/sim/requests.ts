@@ -1,15 +1,15 @@
 /** A member's request as the auditor sees it: a transaction with one operation that moves no money, and the usual fee and nonce.
  *  `member_model.ts` has its effect on the table of members. */
 
+import type { StandIn } from "../../../simulator/modules/model_gas.ts";
 import type { Scenario } from "../../../simulator/scenario/manifest.ts";
 import type { ModuleTransaction, ReceiptRules } from "../../../simulator/workload/module_model.ts";
 import { operation } from "../../../simulator/workload/traffic.ts";
 import { TRANSACTION_KINDS } from "../../../types/application.ts";
 import { memberRequestSigningBytes, signedMemberRequestCodec } from "../../../types/members/member_request.ts";
-import type { Operation } from "../../../types/transactions/transaction.ts";
 
 /** Stands for the request's operation. Kind 0 has no effect in the ledger model. */
-const REQUEST: Operation = { ...operation("transfer"), kind: 0 };
+const REQUEST: StandIn = { ...operation("transfer"), kind: 0, gas: 1_024 };
 
 export function readMemberRequest(bytes: Uint8Array, scenario: Scenario): ModuleTransaction | undefined {
   if (scenario.members === undefined) return undefined;

@@ -12,6 +12,7 @@ import { PRICE_MULTIPLE_MAX } from "../../../types/fees/prices.ts";
 import { Height, type StoreId } from "../../../types/ids.ts";
 import { type MemberOperation, memberRequestSigningBytes, signedMemberRequestCodec } from "../../../types/members/member_request.ts";
 import { ANY_STORE } from "../../../types/members/members.ts";
+import { REQUEST_GAS } from "../api.ts";
 
 /** An expiry height that no run reaches. */
 const LATE = Height.of(10_000_000);
@@ -35,7 +36,7 @@ export function startMemberTraffic(context: TrafficContext): ModuleTraffic | und
 
 export function signRequest({ scenario, traffic: { chainId } }: TrafficContext, owner: Actor, operation: MemberOperation) {
   const isPriced = choicesOf(scenario.modules).some(({ name }) => name === "fees");
-  const feeMax = BigInt((isPriced ? PRICE_MULTIPLE_MAX : 1) * feeOf(1));
+  const feeMax = BigInt((isPriced ? PRICE_MULTIPLE_MAX : 1) * feeOf(REQUEST_GAS));
   const request = { chainId, sender: owner.account, nonce: owner.nonce++, expiryHeight: LATE, feeMax, operation };
   const bytes = signedMemberRequestCodec.encode({ request, signature: owner.sign(memberRequestSigningBytes(request)) });
   return { bytes, hash: hashTransaction(bytes), expiryHeight: LATE };

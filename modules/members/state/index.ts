@@ -5,6 +5,7 @@ import type { ModuleHooks, ModuleStore, TransactionHandler } from "../../../ledg
 import type { ModuleState } from "../../../ledger/modules/interface.ts";
 import type { LegacyContext, LegacyState } from "../../../ledger/modules/legacy.ts";
 import { META } from "../../../ledger/tables/record_layout.ts";
+import type { LegacyWork } from "../../../ledger/work/interface.ts";
 import { TRANSACTION_KINDS } from "../../../types/application.ts";
 import { assert } from "../../../types/assert.ts";
 import { MEMBERS_MAX, type MembersParameters } from "../../../types/members/members.ts";
@@ -42,14 +43,18 @@ function open(context: Context): ModuleStore {
     matchesConfiguration: () => ledger.meta.get(META.switchMark) === markAt(ledger.meta.height),
     inherit: ({ candidates }) => returnInheritedBonds(ledger, candidates, genesis.parameters.feeAsset),
     findPlanError: (upgraded) => findPlanError(upgraded, configured),
-    start() {
+    start(_, declared) {
       store.activation = epochActivationOf(configured, planned());
-      return { queries: { candidates: () => store }, ...hooksOf(context, store, markAt) };
+      return { queries: { candidates: () => store }, ...hooksOf(context, store, { markAt, work: declared.workOf(api) }) };
     },
   };
 }
 
-function hooksOf({ state: ledger, genesis, suites }: Context, store: MemberStore, markAt: (height: number) => number): ModuleHooks {
+function hooksOf(
+  { state: ledger, genesis, suites }: Context,
+  store: MemberStore,
+  { markAt, work }: { readonly markAt: (height: number) => number; readonly work: LegacyWork },
+): ModuleHooks {
   const { chainId } = ledger.meta;
   if (store.activation === undefined) {
     return {
@@ -63,7 +68,7 @@ function hooksOf({ state: ledger, genesis, suites }: Context, store: MemberStore
     reservedAccount: MEMBER_BOND_ACCOUNT,
     funds: fundsOf(store),
     transactions: new Map<number, TransactionHandler>([
-      [TRANSACTION_KINDS.member, requestHandler(ledger, members.executor)],
+      [TRANSACTION_KINDS.member, requestHandler(ledger, members.executor, work)],
       [TRANSACTION_KINDS.report, reportHandler(ledger, members.slashing, chainId)],
     ]),
     beginBlock: members.begin,

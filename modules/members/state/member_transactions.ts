@@ -4,6 +4,7 @@
 import { hashTransaction } from "../../../crypto/hashes.ts";
 import type { TransactionHandler } from "../../../ledger/modules/hooks.ts";
 import type { KernelState } from "../../../ledger/modules/kernel_state.ts";
+import type { LegacyWork } from "../../../ledger/work/interface.ts";
 import { type ParsedTransaction, type ParseResult, type Refusal, TRANSACTION_KINDS } from "../../../types/application.ts";
 import { assert } from "../../../types/assert.ts";
 import { fromHex, plainBytes } from "../../../types/bytes.ts";
@@ -11,13 +12,14 @@ import { type ChainId, Height } from "../../../types/ids.ts";
 import { type Report, reportCodec, reportSigningBytes } from "../../../types/members/member_report.ts";
 import { type MemberRequest, memberRequestSigningBytes, signedMemberRequestCodec } from "../../../types/members/member_request.ts";
 import { MEMBERS_OFF } from "../../../types/members/members.ts";
+import { MODULE_CODES } from "../../../types/modules/result_codes.ts";
 import { refusalFrom } from "../../../types/transactions/code_description.ts";
 import { OPERATION_CODES, TRANSACTION_CODES } from "../../../types/transactions/result_codes.ts";
 import { REPORT_CODE_DESCRIPTIONS, REPORT_CODES } from "../codes.ts";
 import type { MemberExecutor } from "./member_executor.ts";
 import type { MemberSlashing } from "./member_slashing.ts";
 
-export function requestHandler({ undo }: KernelState, executor: MemberExecutor): TransactionHandler {
+export function requestHandler({ undo }: KernelState, executor: MemberExecutor, work: LegacyWork): TransactionHandler {
   return {
     parse: parseMemberRequest,
     envelopeOf: requestOf,
@@ -26,6 +28,8 @@ export function requestHandler({ undo }: KernelState, executor: MemberExecutor):
       return operation.type === "bond" ? operation.amount : 0n;
     },
     execute(transaction, { timeMs }) {
+      // GW10: the block may have no work left.
+      if (!work.charge(0)) return { code: TRANSACTION_CODES.operationsFailed, operationCodes: [MODULE_CODES.workExceeded] };
       // L22: the member table is not under the undo log, so a dry run only takes the fee.
       const code = undo.isOpen ? OPERATION_CODES.ok : executor.execute(requestOf(transaction), timeMs);
       return { code: code === OPERATION_CODES.ok ? TRANSACTION_CODES.ok : TRANSACTION_CODES.operationsFailed, operationCodes: [code] };

@@ -1,6 +1,7 @@
 /** A ledger with five seated members, whose blocks and sets a test makes by hand. Keys are numbers; a signature is the hash of key and message. */
 
 import { chainIdOf, hashHeader, sha256, validatorSetContext } from "../../../crypto/hashes.ts";
+import { withRevision } from "../../../crypto/planned_revision.ts";
 import { createLedger, type Ledger } from "../../../ledger/ledger.ts";
 import { strictAudit } from "../../../ledger/modules/ledger_audit.ts";
 import * as samples from "../../../test/conformance/samples.ts";
@@ -49,12 +50,13 @@ export class MemberChain {
   constructor({
     sealingSuite = 0,
     firstView = 1,
+    revision = 0,
     ...figures
-  }: Partial<MembersParameters & { sealingSuite: number; firstView: number }> = {}) {
+  }: Partial<MembersParameters & { sealingSuite: number; firstView: number; revision: number }> = {}) {
     const plain = testGenesis({ balances: [1, 2, 3, 4, 5, 6].map((each) => ({ account: idOf(each), asset: FEE_ASSET, amount: FUNDS })) });
     const validators = [1, 2, 3, 4, 5].map((each) => ({ ...changeOf(each).keys, weight: 1 }));
     const parameters = { ...plain.parameters, sealingSuite, feePerTransaction: 0, feePerOperation: 0, builderBondMin: 1n };
-    this.genesis = { ...plain, parameters, validators, members: { ...FIGURES, ...figures } };
+    this.genesis = withRevision({ ...plain, parameters, validators, members: { ...FIGURES, ...figures } }, revision);
     this.chainId = chainIdOf(this.genesis);
     this.present = validatorSetContext({ epoch: Epoch.ZERO, validators });
     this.#view = firstView - 1;

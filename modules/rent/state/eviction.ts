@@ -4,6 +4,7 @@ import { copyWords } from "../../../ledger/bank/amounts.ts";
 import type { KernelAccess } from "../../../ledger/modules/kernel_access.ts";
 import { ACCOUNT, ID_WORDS, idText, idWords } from "../../../ledger/tables/record_layout.ts";
 import { recordOffset } from "../../../ledger/tables/record_table.ts";
+import type { Work } from "../../../ledger/work/interface.ts";
 import { assert } from "../../../types/assert.ts";
 import { MARKETS_ACCOUNT } from "../../../types/markets/markets.ts";
 import { ACCOUNT_KEY, COLD_ACCOUNT, LEAF } from "../../../types/rent/leaf.ts";
@@ -26,16 +27,21 @@ const COLD_ID = idWords(COLD_ACCOUNT);
 const AT = { amount: LEAF.offsets.amount / 4, depositor: LEAF.offsets.depositor / 4, deposits: LEAF.offsets.deposits / 4 } as const;
 const SEGMENT_AT = LEAF.offsets.segment / 4;
 
+/** CS2: for each listed account, and for each pinned id, of which strangers can add thousands as members and builders. */
+const EVICTION_WORK = 8;
+const PINNED_ID_WORK = 2;
+
 const MOVES_PER_BLOCK_MAX = 1_024;
 const SLOTS_PER_BLOCK_MAX = 16_384;
 
 /** Returns the test of an open account. It is valid during one operation or query. */
-export function createEvictable(kernel: KernelAccess, leases: Leases): (slot: number) => boolean {
+export function createEvictable(kernel: KernelAccess, leases: Leases, work?: Work): (slot: number) => boolean {
   const { accounts } = kernel.state;
   const { table } = accounts;
   const { today } = leases;
   const systemIds = kernel.state.changes.emergencyKeysPinned ? KERNEL_IDS : REVISION_0_IDS;
   const pinned = new Set([...systemIds, ...kernel.pinnedIds()]);
+  work?.charge(PINNED_ID_WORK * pinned.size);
   // Few ids begin like a pinned one, and only those become text.
   const firstWords = new Set([...pinned].map((id) => idWords(id)[0]));
   const pinnedAssets = new Map<number, boolean>();
@@ -62,7 +68,8 @@ export function evict(context: RentContext, leases: Leases, list: Uint8Array): "
   if (archive.room < listed) return "archiveFull";
   const keys = new Uint32Array(list.slice().buffer);
   const leaves = new Uint32Array(listed * LEAF.words);
-  const isEvictable = createEvictable(kernel, leases);
+  context.work.charge(EVICTION_WORK * listed);
+  const isEvictable = createEvictable(kernel, leases, context.work);
   const senderId = sender.words;
   const [key, coldKey] = [new Uint32Array(ACCOUNT.keyWords), Uint32Array.of(...COLD_ID, 0)];
   const amount = new Uint32Array(4);

@@ -22,6 +22,7 @@ export const commands: ModuleCommands = {
     "private show": ["private show"],
     "private create": ["private create USD --shape small --from 0", "private create USD --operator ACCOUNT --seed-file venue.seed"],
     "private retire": ["private retire --rollup 1 --seed-file venue.seed"],
+    "private admit": ["private admit ACCOUNT USD --seed-file operator.seed"],
     "private operate": [
       "private operate --data operator --from 0",
       "private operate --data operator --port 7400 --url https://rollup.example.org --seed-file operator.seed",

@@ -1,4 +1,4 @@
-/** `sealstone private show`, and the venue's `create` and `retire`. */
+/** `sealstone private show`, the venue's `create` and `retire`, and the operator's `admit`. */
 
 import { type Command, Option } from "commander";
 import { privateTransfers } from "../../../client/validity/index.ts";
@@ -30,6 +30,16 @@ export function addRollups(parent: Command): void {
       const governed = await sent((await signerOf(options)).retire(choiceOf(asset, options)));
       reportGoverned(options, governed, ["retired", "the end of"], "the private rollup");
     });
+  addSigned(parent, "admit", "for the operator: reserve an id for an account, which needs that once 32,768 ids are used")
+    .argument("<account>", "64 hex digits; on a testnet also an index")
+    .argument(...ASSET)
+    .action(admit);
+}
+
+async function admit(given: string, asset: string | undefined, options: Options): Promise<void> {
+  const account = await resolveAccount(given, { name: "<account>", node: options.node });
+  const { height } = await sent((await signerOf(options)).admit({ ...choiceOf(asset, options), account }));
+  printResult({ account, height }, { json: options.json, text: `admitted ${account}; its first deposit opens its account`, pipe: "text" });
 }
 
 async function show(options: TrustChoice & JsonChoice): Promise<void> {

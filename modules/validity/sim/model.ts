@@ -5,6 +5,7 @@ import { Buffer } from "node:buffer";
 import { sha256 } from "../../../crypto/hashes.ts";
 import { poseidon } from "../../../crypto/validity/poseidon.ts";
 import { decoded, implement, type ModuleContext, type ModuleState } from "../../../ledger/modules/interface.ts";
+import type { AccountId } from "../../../types/ids.ts";
 import { advanceDisputeTime, disputeTimeOf } from "../../../types/modules/dispute_time.ts";
 import { MODULUS } from "../../../types/validity/shapes.ts";
 import type { AccountRecord } from "../../../types/validity/validity.ts";
@@ -102,6 +103,7 @@ function settleOf(context: Context, known: Balances) {
     if (record.isRetired) return "rollupRetired";
     if (record.batches !== number - 1) return "staleBatch";
     if (record.triedAtMs > 0 && block.timeMs - record.triedAtMs < parameters.proofEveryMs) return "tooSoon";
+    if (context.changes.listedProofs && record.triedAtMs === block.timeMs) return "tooSoon";
     const rows = rowsIn(Buffer.from(batch), LIMITS[record.shape])?.map((row) => ({
       ...row,
       account: tables.accounts.get({ rollup, id: row.id }) as AccountRecord,
@@ -120,7 +122,7 @@ function settleOf(context: Context, known: Balances) {
     let { escrow } = record;
     if (rows.reduce((left, row) => left - withdrawalOf(row), escrow) < 0n) return "escrowTooSmall";
     const plain = record.shape === "small" ? settledBalances(known, rows, secretsIn(batch.subarray(-LIMITS.small.proofBytes))) : undefined;
-    const charge = (): void => tables.rollups.put({ rollup }, { ...record, triedAtMs: block.timeMs });
+    const charge = (): void => tables.rollups.put({ rollup }, { ...(tables.rollups.get({ rollup }) ?? record), triedAtMs: block.timeMs });
     if (!context.isProven(Uint8Array.of(plain === undefined ? 0 : 1), charge)) return "badProof";
     for (const [at, row] of rows.entries()) {
       const [{ id, value, salt, account }, amount] = [row, withdrawalOf(row)];
@@ -139,7 +141,7 @@ function settleOf(context: Context, known: Balances) {
 }
 
 function rollupOperations(context: Context) {
-  const { tables, emit, venue, bank, sender, parameters } = context;
+  const { tables, emit, venue, bank, sender } = context;
   return {
     create: decoded(context, "create", (terms) => {
       if (!venue.isApproved()) return "notApproved";
@@ -166,23 +168,37 @@ function rollupOperations(context: Context) {
       tables.rollups.put({ rollup }, { ...record, url });
       return "ok";
     }),
-    open: decoded(context, "open", ({ rollup, tag, keyNonce }) => {
-      const [record, owner] = [tables.rollups.get({ rollup }), sender.id];
-      if (record?.isRetired !== false) return record === undefined ? "rollupNotFound" : "rollupRetired";
-      if (sender.isInCall) return "needsKey";
-      if (numberIn(tag) >= MODULUS) return "badElement";
-      if (tables.owners.get({ rollup, owner }) !== undefined) return "accountExists";
-      const id = record.lastId + 1;
-      if (id > 65_535) return "rollupFull";
-      bank.take({ amount: parameters.accountFee });
-      const zeros = { value: ZERO, salt: 0n, waiting: 0n, lastSheet: ZERO, isExiting: false, exitAtMs: 0 };
-      tables.accounts.put({ rollup, id }, { ...zeros, owner, tag, keyNonce });
-      tables.owners.put({ rollup, owner }, { id });
-      tables.rollups.put({ rollup }, { ...record, lastId: id });
-      emit.opened({ rollup, id, owner });
-      return "ok";
-    }),
+    open: openOf(context),
   };
+}
+
+function openOf(context: Context) {
+  const { tables, emit, bank, sender, parameters, changes } = context;
+  return decoded(context, "open", ({ rollup, tag, keyNonce }) => {
+    const record = tables.rollups.get({ rollup });
+    if (record?.isRetired !== false) return record === undefined ? "rollupNotFound" : "rollupRetired";
+    const isAdmission = changes.privatePlaces && sender.id === record.operator && keyNonce + 1n === 2n ** 128n;
+    const owner = isAdmission ? (tag as AccountId) : sender.id;
+    if (!isAdmission && sender.isInCall) return "needsKey";
+    if (!isAdmission && numberIn(tag) >= MODULUS) return "badElement";
+    const reservation = { rollup: rollup + 2 ** 31, owner };
+    const reserved = tables.owners.get(reservation);
+    if (tables.owners.get({ rollup, owner }) !== undefined || (isAdmission && reserved !== undefined)) return "accountExists";
+    const id = reserved?.id ?? record.lastId + 1;
+    if (id > (isAdmission || reserved !== undefined || !changes.privatePlaces ? 65_535 : 32_768)) return "rollupFull";
+    if (!isAdmission) bank.take({ amount: parameters.accountFee });
+    if (reserved === undefined) tables.rollups.put({ rollup }, { ...record, lastId: id });
+    else tables.owners.delete(reservation);
+    if (isAdmission) {
+      tables.owners.put(reservation, { id });
+      return "ok";
+    }
+    const zeros = { value: ZERO, salt: 0n, waiting: 0n, lastSheet: ZERO, isExiting: false, exitAtMs: 0 };
+    tables.accounts.put({ rollup, id }, { ...zeros, owner, tag, keyNonce });
+    tables.owners.put({ rollup, owner }, { id });
+    emit.opened({ rollup, id, owner });
+    return "ok";
+  });
 }
 
 function ownerOperations(context: Context, known: Balances) {

@@ -115,4 +115,15 @@ export const MUTANTS: readonly Mutant[] = [
     replace: "numberOfBytes(scalar) < COORDINATE_MODULUS",
     what: "The codec passes a scalar that is out of range, which aborts the verifier.",
   },
+  {
+    class: "validity",
+    name: "admission-serves-twice",
+    rule: "ZK14",
+    file: "modules/validity/state/accounts.ts",
+    find: "  else tables.owners.delete(admission);\n",
+    replace: "",
+    what: "An admitted account gets its id again after an exit, so its old sheets hold again.",
+    needs: "An admission by the operator.",
+    test: "modules/validity/test/limits.test.ts",
+  },
 ];

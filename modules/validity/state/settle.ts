@@ -18,7 +18,9 @@ export function settle(context: Context, { rollup, number, batch: bytes }: Input
   if (record.operator !== context.sender.id) return "notOperator";
   if (record.isRetired) return "rollupRetired";
   if (number !== record.batches + 1) return "staleBatch";
-  if (record.triedAtMs !== 0 && block.timeMs < record.triedAtMs + parameters.proofEveryMs) return "tooSoon";
+  // ZK9: one proof in a block, whatever the parameter says.
+  const everyMs = Math.max(parameters.proofEveryMs, context.changes.listedProofs ? 1 : 0);
+  if (record.triedAtMs !== 0 && block.timeMs < record.triedAtMs + everyMs) return "tooSoon";
   const batch = decodeBatch(SHAPES[record.shape], bytes);
   if (batch === undefined) return "badBatch";
   const places: CheckedPlace[] = [];
@@ -29,12 +31,12 @@ export function settle(context: Context, { rollup, number, batch: bytes }: Input
   }
   // ZK10: whatever a proof says, a rollup never pays out another's money.
   if (places.reduce((sum, { sheet }) => sum + (sheet?.withdrawal ?? 0n), 0n) > record.escrow) return "escrowTooSmall";
-  const tried = { ...record, triedAtMs: block.timeMs };
+  const charge = (): void => tables.rollups.put({ rollup }, { ...(tables.rollups.get({ rollup }) ?? record), triedAtMs: block.timeMs });
   const inputs = inputsOf({ chainId, rollup, shape: record.shape }, places);
   const job = encodeJob({ shape: record.shape, inputs, proof: batch.proof });
-  if (!context.isProven(job, () => tables.rollups.put({ rollup }, tried))) return "badProof";
+  if (!context.isProven(job, charge)) return "badProof";
   const paid = places.reduce((sum, place) => sum + applyPlace(context, { rollup, asset: record.asset }, place), 0n);
-  tables.rollups.put({ rollup }, { ...tried, batches: number, escrow: record.escrow - paid });
+  tables.rollups.put({ rollup }, { ...record, triedAtMs: block.timeMs, batches: number, escrow: record.escrow - paid });
   context.emit.settled({ rollup, number, accounts: places.length, sheets: places.filter(({ sheet }) => sheet !== undefined).length });
   return "ok";
 }

@@ -2,6 +2,7 @@
 
 import { ed25519PublicKeyOf, signEd25519, verifyEd25519 } from "../../../crypto/ed25519_noble.ts";
 import { chainIdOf } from "../../../crypto/hashes.ts";
+import { withRevision } from "../../../crypto/planned_revision.ts";
 import { tagOf, unmaskBalance } from "../../../crypto/validity/accounts.ts";
 import { createLedger } from "../../../ledger/ledger.ts";
 import { strictAudit } from "../../../ledger/modules/ledger_audit.ts";
@@ -14,6 +15,7 @@ import { encodeBatch } from "../../../types/validity/batch.ts";
 import { encodeKeys } from "../../../types/venue/announcement.ts";
 import { state as markets } from "../../markets/state/index.ts";
 import { slotsOf } from "../../oracles/sim/slots.ts";
+import { state as revisionState } from "../../revision/state/index.ts";
 import { state as venue } from "../../venue/state/index.ts";
 import { validity } from "../api.ts";
 import { viewOf } from "../sim/chain_view.ts";
@@ -37,14 +39,16 @@ export function openWorld({
   verifyProof = verifyToken,
   isModelled = shape === "small",
   others = [],
+  revision = 0,
+  parameters = PARAMETERS,
 } = {}) {
   const [operator, ...people] = Array.from({ length: 1 + count }, (_, index) => personOf(index));
   const signers = { keys: encodeKeys([operator.account]), threshold: 1, guardian: operator.account, delayMs: 0 };
-  const states = [markets, venue, { ...state, verifyProof }, ...others];
-  const planned = [{ state: markets }, { state: venue, parameters: signers }, { state, parameters: PARAMETERS }];
+  const states = [markets, venue, { ...state, verifyProof }, ...others, revisionState];
+  const planned = [{ state: markets }, { state: venue, parameters: signers }, { state, parameters }];
   const base = openModuleChain([...planned, ...others.map((state) => ({ state }))]).genesis;
   const genesis = {
-    ...base,
+    ...withRevision(base, revision),
     assets: [...base.assets, { asset: ASSET, decimals: 0, issuer: accountAt(999) }],
     balances: [operator, ...people].flatMap(({ account }) => [1, ASSET].map((asset) => ({ account, asset, amount: FUNDS }))),
   };
@@ -64,15 +68,20 @@ export function openWorld({
     return result;
   }
 
-  function sendSlots({ account: sender }, operations, afterMs = 1) {
-    const nonce = nonces.get(sender) ?? 0;
-    nonces.set(sender, nonce + 1);
-    const payload = { chainId, sender, nonce, expiryHeight: ledger.height + 1, feeMax: 0n, operations };
-    const { transaction } = ledger.parse(buildTransaction({ payload, sign: () => new Uint8Array(64) }));
-    const [code] = execute([transaction], afterMs).receipts[0].operationCodes;
-    return localErrorsOf(operations, [code], [validity])[0]?.name ?? ledger.describeCode(code);
+  /** One block. For each transaction, the result of its first slot. */
+  function sendAll(plans, afterMs = 1) {
+    const transactions = plans.map(([{ account: sender }, operations]) => {
+      const nonce = nonces.get(sender) ?? 0;
+      nonces.set(sender, nonce + 1);
+      const payload = { chainId, sender, nonce, expiryHeight: ledger.height + 1, feeMax: 0n, operations };
+      return ledger.parse(buildTransaction({ payload, sign: () => new Uint8Array(64) })).transaction;
+    });
+    return execute(transactions, afterMs).receipts.map(
+      ({ operationCodes: [code] }, at) => localErrorsOf(plans[at][1], [code], [validity])[0]?.name ?? ledger.describeCode(code),
+    );
   }
 
+  const sendSlots = (person, operations, afterMs = 1) => sendAll([[person, operations]], afterMs)[0];
   const send = (person, name, input = {}, afterMs = 1) =>
     sendSlots(person, slotsOf(validity, name, name === "create" ? input : { rollup: 1, ...input }), afterMs);
   const rollup = () => viewOf(ledger).rollups[0];
@@ -89,6 +98,7 @@ export function openWorld({
     ledger,
     send,
     sendSlots,
+    sendAll,
     rollup,
     ownerOf,
     means: (named = people.slice(0, opened)) => ({ scope, stream, signed, nowMs: timeMs, owners: named.map(ownerOf) }),

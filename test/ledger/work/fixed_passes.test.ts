@@ -1,0 +1,71 @@
+/** Work of the kernel and of rent, statements and members that grows with what strangers have put into the state. */
+
+import t from "tap";
+import { plannedModuleOf } from "../../../crypto/table_proof.ts";
+import { idOf, MemberChain } from "../../../modules/members/test/member_chain.ts";
+import { gasSlot } from "../../../types/fees/work.ts";
+import { ACCOUNT_KEY } from "../../../types/rent/leaf.ts";
+import { rent } from "../../../types/rent/rent.ts";
+import { statements } from "../../../types/statements/statements.ts";
+import { buildTransaction } from "../../../types/transactions/transaction.ts";
+import { ALICE, BOB, FEE_ASSET, GENESIS_TIME_MS, operation, transfer } from "../ledger_world.ts";
+import { call } from "../modules/module_world.ts";
+import { burn, WorkWorld } from "./work_world.ts";
+
+const times = (count: number, make) => Array.from({ length: count }, (_, at) => make(at));
+
+t.test("GW9, L8: 1,024 pending transfers expire in a block, and the others in the next", async (t) => {
+  for (const [isPriced, left] of [
+    [false, 0n],
+    [true, 76n],
+  ]) {
+    const world = new WorkWorld({ isPriced });
+    const pending = () => world.ledger.query("account", { account: ALICE, asset: FEE_ASSET }).record.debitsPending;
+    const pends = times(100, () => operation("pend", { asset: FEE_ASSET, account: BOB, amount: 1n, reference: 5_000 }));
+    world.execute(times(11, () => world.transaction(pends)));
+    t.equal(pending(), 1_100n);
+    world.execute([], { timeMs: GENESIS_TIME_MS + 60_000 });
+    t.equal(pending(), left);
+    world.execute([], { timeMs: GENESIS_TIME_MS + 60_001 });
+    t.equal(pending(), 0n);
+  }
+});
+
+t.test("GW4, GW10: the recorded movements of fees take from the block's work", async (t) => {
+  for (const [isWatched, result] of [
+    [false, "ok"],
+    [true, "workExceeded"],
+  ]) {
+    const world = new WorkWorld({ planned: [plannedModuleOf(statements, { watchDeposit: 0n })] });
+    if (isWatched) world.resultOf(call(statements, "watch", { asset: FEE_ASSET }));
+    // They leave about 1,000 work, and the fees of a watched sender take 20 each.
+    const small = times(100, () => world.transaction([gasSlot(1)]));
+    const large = [60_000, 60_000, 42_830].map((gas) => world.transaction([...burn(0), gasSlot(gas)], BOB));
+    t.equal(world.resultsOf([...small, ...large]).at(-1), result);
+  }
+});
+
+t.test("CS2: an eviction is charged for each listed account and each pinned id, also if it evicts nothing", async (t) => {
+  const world = new WorkWorld({ planned: [plannedModuleOf(rent, { rentPerDay: 0, dayMs: 86_400_000 })] });
+  function workOf(count: number): number {
+    world.execute([world.transaction(call(rent, "evict", { accounts: new Uint8Array(count * ACCOUNT_KEY.bytes) }))]);
+    return world.work.transactions[0];
+  }
+  const one = workOf(1);
+  t.equal(workOf(101) - one, 800);
+  const registration = operation("builderRegister", { account: "7".repeat(64), asset: 0, amount: 1_000n });
+  t.same(world.resultsOf([world.transaction([registration], BOB)]), ["ok"]);
+  t.equal(workOf(1) - one, 4, "the builder and its recipient");
+});
+
+t.test("E13, GW10: a member's request does not run in a block that has no work left for its gas", async (t) => {
+  const chain = new MemberChain({ revision: 1 });
+  const heavy = [60_000, 60_000, 43_000].map((gas, nonce) => {
+    const operations = [transfer(idOf(1), 1n), gasSlot(gas)];
+    const payload = { chainId: chain.chainId, sender: idOf(6), nonce, expiryHeight: 100, feeMax: 0n, operations };
+    return chain.ledger.parse(buildTransaction({ payload, sign: () => new Uint8Array(64) })).transaction;
+  });
+  const request = () => chain.request(1, { type: "address", address: "/ip4/127.0.0.1/tcp/1" });
+  t.same([chain.block([...heavy, request()]), chain.member(1).address], [["ok", "ok", "ok", "workExceeded"], ""]);
+  t.same(chain.block([request()]), ["ok"]);
+});
