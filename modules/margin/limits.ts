@@ -24,6 +24,8 @@ export interface MarginLimits {
   /** X131: in one block, the accounts that are topped up before the marks move, and the positions of those that pass to the funds. */
   readonly topUpsMax: number;
   readonly bankruptMax: number;
+  /** X131: the positions that one contract's deleveraging cuts at once, and after which a block starts no further one. */
+  readonly deleveragedMax: number;
   /** X44: the offers of one asset that a block uses. */
   readonly backstopsMax: number;
   /** X46: rounds in one block. */
@@ -51,6 +53,7 @@ export const MARGIN_LIMITS: MarginLimits = {
   settledMax: 8_192,
   topUpsMax: 1_024,
   bankruptMax: 4_096,
+  deleveragedMax: 16_384,
   backstopsMax: 16,
   roundsMax: 8,
   impactLevelsMax: 64,

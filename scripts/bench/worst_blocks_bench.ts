@@ -92,6 +92,24 @@ function auction(setting: Setting): Figures {
   return { "price and trades": blockMs(world, [["bob", order("buy", 20 * setting.count, 10_900, { market: SPOT })]], 200) };
 }
 
+/** X71: all orders of a contract's book would trade, so margin is asked about each. */
+function contractAuction({ count, revision, hasher }: Setting): Figures {
+  const terms = { initialPpm: 100_000, capUnits: 2 ** 29 };
+  const world = new MarginWorld({ revision, hasher, isAudited: false, terms, marketLimits: { ordersCrowded: 2 ** 20 - 1 } });
+  const opening = (subaccount: number, dollars: number) =>
+    [{ type: "subaccountOpen", subaccount }, op("deposit", { subaccount, asset: USD, grains: dollars * DOLLAR })] as const;
+  for (const subaccount of range(Math.floor(count / SUBACCOUNT_ORDERS))) {
+    const sales = range(SUBACCOUNT_ORDERS).map((at) => order("sell", 20, START_PRICE + (at % 100), { subaccount, mode: "postOnly" }));
+    execute(world, [["alice", ...opening(subaccount, 20_000)], ...chunksOf(sales, 1_000).map((chunk): Plan => ["alice", ...chunk])]);
+  }
+  world.must(["bob", ...opening(0, 20 * count)]);
+  world.must(["venue", { type: "marketSet", market: BTC, state: "open", batchMs: 100 }]);
+  const before = world.contract().openInterest;
+  const ms = blockMs(world, [["bob", order("buy", 20 * count, START_PRICE + 100)]], 200);
+  if (world.contract().openInterest === before) throw new Error("the auction does not trade");
+  return { "price and trades": ms };
+}
+
 /** X45, X46: half of the accounts are long at a leverage of 10, and the price falls by a fifth. The fund is empty. */
 function bankruptcies({ count, revision, hasher }: Setting): Figures {
   const traders = range(2 * Math.floor(count / 200)).map((index) => `trader ${index}`);
@@ -120,9 +138,7 @@ function bankruptcies({ count, revision, hasher }: Setting): Figures {
     blocks.push(blockMs(world, world.reports()));
     if (blocks.length > count) throw new Error("the mark does not move");
   }
-  const last = blocks.pop() as number;
-  if (blocks.length === 0) return { ...figures, "all longs bankrupt, and deleveraging": last };
-  return { ...figures, [`slowest of ${blocks.length} blocks of bankruptcies`]: Math.max(...blocks), deleveraging: last };
+  return { ...figures, [`slowest of ${blocks.length} blocks of bankruptcies and deleveraging`]: Math.max(...blocks) };
 }
 
 /** X41, X96: a 128th as many accounts have a position in each of 64 options. */
@@ -161,7 +177,7 @@ function portfolios({ count, revision, hasher }: Setting): Figures {
   };
 }
 
-const CASES = { massCancel, expiredBook, auction, bankruptcies, portfolios };
+const CASES = { massCancel, expiredBook, auction, contractAuction, bankruptcies, portfolios };
 
 if (import.meta.main) {
   const [count = "100000", revision = `${LATEST_REVISION}`, ...names] = process.argv.slice(2);

@@ -67,6 +67,7 @@ const NARROW_LIMITS: MarginLimits = {
   settlingSeconds: 50,
   topUpsMax: 1,
   bankruptMax: 1,
+  deleveragedMax: 2,
 };
 
 /** Runs until so many operations have executed, or something differs. Every third seed has narrow limits. On even seeds most trading is in

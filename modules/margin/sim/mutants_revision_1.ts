@@ -16,6 +16,15 @@ export const BUGS_OF_REVISION_1: readonly Omit<Mutant, "class">[] = [
     test: TEST,
   },
   {
+    name: "deleveraging-without-bound",
+    rule: "X131",
+    file: "losses",
+    find: "  if (accounts.length <= count) return accounts;\n",
+    replace: "  return accounts;\n",
+    what: "One block deleverages any number of positions.",
+    test: TEST,
+  },
+  {
     name: "liquidated-before-top-up",
     rule: "X131",
     file: "liquidation",

@@ -16,6 +16,12 @@ import { equityOf, rankOf, watchedEquityOf, worthOf } from "./valuation.ts";
 /** Ranks beyond h = ±1,024 are equal, which keeps a key exact. */
 const RANK_MAX = 2 ** 20;
 
+/** X131: the positions that deleveraging may cut in one contract, and those left to this block. Below 0 the marks wait. */
+interface Cuts {
+  readonly max: number;
+  left: number;
+}
+
 /** Returns false if the rounds or the block (X131) did not suffice, so that the marks of these contracts have to wait. */
 export function absorbLosses(store: Store, contracts: readonly Contract[]): boolean {
   const { watch, limits, context } = store;
@@ -23,6 +29,8 @@ export function absorbLosses(store: Store, contracts: readonly Contract[]): bool
   watch.refresh();
   for (const account of dueOf(store, watch.topUps, limits.topUpsMax)) topUp(store, account);
   let left = boundedTrading ? limits.bankruptMax : Number.POSITIVE_INFINITY;
+  const cutsMax = boundedTrading ? limits.deleveragedMax : Number.POSITIVE_INFINITY;
+  const cuts = { max: cutsMax, left: cutsMax };
   for (let round = 0; round < store.limits.roundsMax; round++) {
     watch.refresh();
     for (const account of dueOf(store, watch.negative, Math.max(0, left) + 1)) {
@@ -35,15 +43,16 @@ export function absorbLosses(store: Store, contracts: readonly Contract[]): bool
     for (const contract of contracts) {
       const fund = store.fundOf(contract);
       if (fund.rules !== undefined) {
-        if (deleveragePortfolio(store, fund, contract.floor)) isStable = false;
+        if (deleveragePortfolio(store, fund, contract.floor, cuts)) isStable = false;
         continue;
       }
       const position = fund.positionIn(contract) as Position;
       if (position.size === 0 || fund.cash + worthOf(position, contract.watched) >= contract.floor) continue;
-      deleverage(store, position, Math.max(0, equityOf(fund) - contract.floor));
+      deleverage(store, position, Math.max(0, equityOf(fund) - contract.floor), cuts);
       isStable = false;
     }
     if (isStable) return true;
+    if (cuts.left < 0) return false;
   }
   return false;
 }
@@ -141,28 +150,32 @@ export function endOrders(store: Store, { slot }: Account): void {
 const lossOf = (position: Position): number =>
   Math.max(0, worthOf(position, position.contract.price) - worthOf(position, position.contract.watched));
 
-/** X99: X46 for a fund that holds series. Returns whether it has closed anything. */
-function deleveragePortfolio(store: Store, fund: Account, floor: number): boolean {
+/** X99: X46 for a fund that holds series. Returns whether it had anything to close. */
+function deleveragePortfolio(store: Store, fund: Account, floor: number, cuts: Cuts): boolean {
   if (watchedEquityOf(fund) >= floor) return false;
   const positions = fund.positions.filter(({ size, contract }) => size !== 0 && contract.status !== STATUS.settling);
   const losses = positions.map(lossOf);
   const loss = sumOf(losses);
   const spare = Math.max(0, equityOf(fund) - floor);
   for (const [index, position] of positions.entries()) {
-    deleverage(store, position, loss === 0 ? 0 : mulDivFloor(spare, losses[index] as number, loss));
+    deleverage(store, position, loss === 0 ? 0 : mulDivFloor(spare, losses[index] as number, loss), cuts);
   }
   return positions.length > 0;
 }
 
-/** X46: closes a fund's position against the other side, which shares `spare`. */
-function deleverage(store: Store, { account: fund, contract, size: held }: Position, spare: number): void {
+/** X46: closes a fund's position against the other side, which shares `spare`. X131: or as much of it as the largest holders have. */
+function deleverage(store: Store, { account: fund, contract, size: held }: Position, spare: number, cuts: Cuts): void {
+  if (cuts.left < 0) return;
   const { market, pool } = contract;
   const { mark } = contract.price;
   const sign = Math.sign(held);
   const total = Math.abs(held);
-  const holders = store.accountsAt(holdersOf(contract, ({ size }) => size * sign < 0));
-  const sizes = Float64Array.from(holders, (account) => Math.abs(account.positionIn(contract)?.size ?? 0));
-  const shares = sharesOf(sizes, total);
+  const sizeOf = (account: Account): number => Math.abs(account.positionIn(contract)?.size ?? 0);
+  const holders = largestOf(store.accountsAt(holdersOf(contract, ({ size }) => size * sign < 0)), sizeOf, cuts.max);
+  const sizes = Float64Array.from(holders, sizeOf);
+  const closed = Math.min(total, sumOf(sizes));
+  const shares = sharesOf(sizes, closed);
+  cuts.left -= holders.length + (closed < total ? 1 : 0);
   store.context.work.charge(POSITION_WORK * holders.length);
   let paid = 0;
   store.editPool(pool);
@@ -177,8 +190,18 @@ function deleverage(store: Store, { account: fund, contract, size: held }: Posit
     paid += grains;
     pool.deleveraged++;
   }
-  changePosition(store, fund, contract, -held, mark);
+  changePosition(store, fund, contract, -sign * closed, mark);
   addCash(store, fund, -paid);
+}
+
+/** The `count` largest, and of equal ones the first. They keep their order. */
+function largestOf(accounts: Account[], sizeOf: (account: Account) => number, count: number): Account[] {
+  if (accounts.length <= count) return accounts;
+  const negated = Float64Array.from(accounts, (account) => -sizeOf(account));
+  const largest = smallest(negated, count);
+  const least = largest[count - 1] as number;
+  let forEqual = count - largest.indexOf(least);
+  return accounts.filter((_, index) => (negated[index] as number) < least || (negated[index] === least && forEqual-- > 0));
 }
 
 /** Divides `total` in proportion to the sizes. The odd lots go to the largest, and of equal ones to the first. */

@@ -55,6 +55,33 @@ t.test("X131: bankrupt accounts pass to the fund over several blocks, the lowest
   t.equal(ownersOf(before.second({ [BTC]: 8_800 }), "positionClosed", "bankrupt").length, 3, "revision 0 has no limit");
 });
 
+t.test("X131, X46: deleveraging cuts the largest positions, a limited number in each block", async (t) => {
+  const crash = (revision: number, deleveragedMax: number): MarginWorld => {
+    const world = new MarginWorld({ revision, jump: "10%", limits: { deleveragedMax } });
+    world.open("dave", 404).open("alice", 5_000).open("bob", 5_000).open("carol", 5_000);
+    for (const [name, lots] of [
+      ["alice", 1_000],
+      ["bob", 2_000],
+      ["carol", 1_000],
+    ] as const)
+      world.trade("dave", name, lots);
+    world.second({ [BTC]: 9_600 });
+    return world;
+  };
+  const cutOf = (block: Outcome): unknown[] => ownersOf(block, "positionClosed", "deleveraged");
+  const world = crash(1, 2);
+  world.addTwin();
+  t.same(cutOf(world.second({ [BTC]: 8_800 })), ["alice", "bob"].map(idOf), "the largest, and the first of two equal ones");
+  t.match(world.contract(), { mark: 9_600, status: "stale" });
+  t.same(cutOf(world.run()), [idOf("carol")]);
+  t.match(world.contract(), { mark: 8_800, status: "live" });
+
+  for (const whole of [crash(1, 3), crash(0, 1)]) {
+    t.same(cutOf(whole.second({ [BTC]: 8_800 })), ["alice", "bob", "carol"].map(idOf));
+    t.match(whole.contract(), { mark: 8_800, status: "live" });
+  }
+});
+
 t.test("X131, X52: an account that had no turn among the top-ups gets it before it is liquidated or bankrupt", async (t) => {
   for (const prices of [[9_400], [9_600, 8_800]]) {
     const world = openLongs({ limits: { topUpsMax: 1 } });

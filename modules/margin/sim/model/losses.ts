@@ -8,6 +8,12 @@ export interface Move extends Prices {
   readonly fundingPpm: bigint;
 }
 
+/** X131: how many positions deleveraging has cut in this block. A fund's position that is left over counts too. */
+interface Cuts {
+  readonly max: number;
+  count: number;
+}
+
 /** Returns false if the marks have to wait for the next block. */
 export function moveMarks(model: Model, moves: ReadonlyMap<Contract, Move>): boolean {
   const { store, limits } = model;
@@ -18,6 +24,7 @@ export function moveMarks(model: Model, moves: ReadonlyMap<Contract, Move>): boo
   const low = inTurn(model, store.traders.filter(isLow), next);
   for (const account of boundedTrading ? low.slice(0, limits.topUpsMax) : low) topUp(model, account, next);
   let passed = 0;
+  const cuts = { max: boundedTrading ? limits.deleveragedMax : Number.POSITIVE_INFINITY, count: 0 };
   for (let round = 0; round < limits.roundsMax; round++) {
     const bankrupt = store.traders.filter((account) => equityOf(account, next) < 0n);
     for (const account of inTurn(model, bankrupt, next)) {
@@ -28,7 +35,8 @@ export function moveMarks(model: Model, moves: ReadonlyMap<Contract, Move>): boo
     }
     if (round > 0) model.reach("X46 another round");
     const closed = [...moves.keys()].filter(({ fund, floor }) => atRiskOf(fund).length > 0 && equityOf(fund, next) < floor);
-    for (const contract of closed) deleverageFund(model, contract, next);
+    for (const contract of closed) deleverageFund(model, contract, next, cuts);
+    if (cuts.count > cuts.max) return false;
     if (closed.length > 0) continue;
     for (const [contract, move] of moves) store.set(contract, move);
     dated?.commit();
@@ -83,22 +91,28 @@ const atRiskOf = ({ positions }: Account): readonly Position[] =>
   positions.filter(({ size, contract }) => size !== 0n && contract.status !== "settling");
 
 /** X99: what the fund has above its floor goes with its positions in proportion to their losses. */
-function deleverageFund(model: Model, perpetual: Contract, next: PricesOf): void {
+function deleverageFund(model: Model, perpetual: Contract, next: PricesOf, cuts: Cuts): void {
   const positions = atRiskOf(perpetual.fund);
   const [spare, loss] = [aboveFloorOf(perpetual), sum(positions, (position) => lossOf(position, next))];
-  for (const position of positions) deleverage(model, position.contract, (spare * lossOf(position, next)) / loss);
+  for (const position of positions) {
+    if (cuts.count <= cuts.max) deleverage(model, position.contract, (spare * lossOf(position, next)) / loss, cuts);
+  }
 }
 
-function deleverage(model: Model, contract: Contract, spare: bigint): void {
+function deleverage(model: Model, contract: Contract, spare: bigint, cuts: Cuts): void {
   const { fund, mark, pool } = contract;
   const { size } = positionOf(fund, contract);
   const direction = size > 0n ? 1n : -1n;
-  const holders = model.store.traders
+  const all = model.store.traders
     .map((account) => ({ account, lots: -direction * positionOf(account, contract).size }))
     .filter(({ lots }) => lots > 0n);
+  const largest = new Set(all.toSorted((left, right) => descending(left.lots, right.lots)).slice(0, cuts.max));
+  const holders = all.filter((holder) => largest.has(holder));
   const total = sum(holders, ({ lots }) => lots);
-  const shareOf = ({ lots }: { readonly lots: bigint }): bigint => (lots * abs(size)) / total;
-  const odd = holders.toSorted((left, right) => descending(left.lots, right.lots)).slice(0, Number(abs(size) - sum(holders, shareOf)));
+  const closed = min(abs(size), total);
+  cuts.count += holders.length + (closed < abs(size) ? 1 : 0);
+  const shareOf = ({ lots }: { readonly lots: bigint }): bigint => (lots * closed) / total;
+  const odd = holders.toSorted((left, right) => descending(left.lots, right.lots)).slice(0, Number(closed - sum(holders, shareOf)));
   if (contract.series !== undefined) model.reach("X99 series deleveraged");
   if (odd.length > 0) model.reach("X46 odd lots");
   if (spare >= abs(size)) model.reach("X46 fund pays");
@@ -111,5 +125,5 @@ function deleverage(model: Model, contract: Contract, spare: bigint): void {
     reportClosed(model, holder.account, contract, { lots: direction * lots, why: "deleveraged", grains });
     model.store.set(pool, { deleveraged: pool.deleveraged + 1n });
   }
-  change(model, fund, contract, { lots: -size, price: mark });
+  change(model, fund, contract, { lots: -direction * closed, price: mark });
 }
