@@ -260,7 +260,8 @@ export function createTransactionIngress(options: TransactionIngressOptions): Tr
       const closed = admissionCount >= limits.admissionsMax ? BUSY : submission && admissionRequest.enter(submission);
       const leave = (refusal: Refusal | undefined): void => {
         if (submission !== undefined && closed === undefined)
-          options.admissionControl.leave(submission, refusal === undefined ? hash : undefined, refusal);
+          // W12: a full queue of checks says nothing about the transaction.
+          options.admissionControl.leave(submission, refusal === undefined ? hash : undefined, refusal === BUSY ? undefined : refusal);
       };
       const pass = urgentRequest?.enter(parsed, { isRefused: closed !== undefined });
       if (pass === "forged") leave(BAD_SIGNATURE);

@@ -246,3 +246,22 @@ t.test("W13: addressOf drops the port, and all of an IPv6 address but its /64", 
   ];
   for (const [connection, address] of cases) t.equal(addressOf(connection), address);
 });
+
+t.test("W12: an honest burst that overflows the queue of checks suspends nothing, and a forgery does", async (t) => {
+  for (const [isQueueFull, source] of [
+    [true, undefined],
+    [false, "suspect clients"],
+  ]) {
+    const { control } = node();
+    const { ingress } = bench({
+      ...(isQueueFull && { workers: { verify: () => false } }),
+      admissionControl: control,
+      submissionOf: (_, connection, address) => ({ client: connection, address, work: 100, offer: 1 }),
+    });
+    const [{ refusal }] = await ingress.fromClient([Uint8Array.of(isQueueFull ? 1 : 200)], "10.0.0.1 1");
+    t.equal(refusal.code, isQueueFull ? "busy" : "badSignature");
+    const request = control.admissionRequest("10.0.0.1");
+    request.enter({ client: "", address: "10.0.0.1", work: 1, offer: 1 });
+    t.equal(request.checkSource(), source);
+  }
+});
