@@ -24,6 +24,10 @@ export const ROUTES_WITHOUT_LEDGER: readonly ServedRoute[] = [modulesRoute, plan
 
 /** UP12: whoever has seen a signed plan can ask for its trial again and again. */
 const TRIAL_PAUSE_MS = 2_000;
+/** UP12: a result is reused for this multiple of the time that its trial took. */
+const TRIAL_REUSE_FACTOR = 50;
+
+const SYSTEM_CLOCK = { nowMs: () => performance.now(), sleep: (ms: number): Promise<void> => wait(ms, undefined, { ref: false }) };
 
 export function upgradeRoutes({ chainId, ledger, loadModules }: ModulesCore): ServedRoute[] {
   const trialOf = createTrials({ ledger, loadModules });
@@ -57,20 +61,28 @@ export function upgradeRoutes({ chainId, ledger, loadModules }: ModulesCore): Se
   return [list, check];
 }
 
-/** A request waits for its turn, and those that wait meanwhile for the same plan share one trial. */
-function createTrials({ ledger, loadModules }: Pick<ModulesCore, "ledger" | "loadModules">): (plan: UpgradePlan) => Promise<PlanTrial> {
-  const waiting = new Map<string, Promise<PlanTrial>>();
+/** A request waits for its turn, and requests for the same plan share one trial. */
+export function createTrials(
+  { ledger, loadModules }: Pick<ModulesCore, "ledger" | "loadModules">,
+  { nowMs, sleep } = SYSTEM_CLOCK,
+): (plan: UpgradePlan) => Promise<PlanTrial> {
+  const trials = new Map<string, Promise<PlanTrial>>();
   let turn: Promise<unknown> = Promise.resolve();
   return (plan) => {
     const key = toHex(upgradePlanCodec.encode(plan));
-    const shared = waiting.get(key);
+    const shared = trials.get(key);
     if (shared !== undefined) return shared;
-    const trial = turn
-      .then(() => loadModules?.(plan.modules))
-      .then(() => ledger.tryPlan(plan))
-      .finally(() => waiting.delete(key));
-    waiting.set(key, trial);
-    turn = Promise.allSettled([trial]).then(() => wait(TRIAL_PAUSE_MS, undefined, { ref: false }));
+    let beganMs: number | undefined;
+    const trial = turn.then(async () => {
+      await loadModules?.(plan.modules);
+      beganMs = nowMs();
+      return ledger.tryPlan(plan);
+    });
+    trials.set(key, trial);
+    turn = Promise.allSettled([trial]).then(() => {
+      void sleep(beganMs === undefined ? 0 : TRIAL_REUSE_FACTOR * (nowMs() - beganMs)).then(() => trials.delete(key));
+      return sleep(TRIAL_PAUSE_MS);
+    });
     return trial;
   };
 }
