@@ -12,7 +12,10 @@ import { plannableOf } from "../../../node/config/named_modules.ts";
 import { HEIGHT_DISTANCES } from "../../../node/limits.ts";
 import { loadBlsSuite } from "../../../node/machine/bls_suite.ts";
 import { loadSealingSuite } from "../../../node/machine/sealing_suite.ts";
+import { createNetwork } from "../../../p2p/network.ts";
 import { readPlanFile } from "../../../scripts/sealstone/upgrade_files.ts";
+import { openFileStore } from "../../../storage/file_store.ts";
+import { writeGuestFiles } from "../../../testnet/guests/guest_files.ts";
 import { writeNetworkFiles } from "../../../testnet/network_files.ts";
 import { parametersFor, TESTNET_PASSPHRASE } from "../../../testnet/parameters.ts";
 import { toHex } from "../../../types/bytes.ts";
@@ -38,7 +41,7 @@ async function openChain(t: Test) {
   writeFileSync(file("payer.seed"), toHex(payer.seed));
   let signatures = 0;
   /** `before` runs before each import of a declared module. */
-  async function start(before: (name: string) => unknown, snapshotBlocks = 1_000_000) {
+  async function start(before: (name: string) => unknown, snapshotBlocks = 1_000_000, { config = configPath, ...parts } = {}) {
     const modules = MODULES.map((entry) => ({
       ...entry,
       state: async () => {
@@ -46,7 +49,7 @@ async function openChain(t: Test) {
         return entry.state();
       },
     }));
-    const node = await startLocal(t, configPath, { modules, distances: { ...HEIGHT_DISTANCES, snapshotBlocks } });
+    const node = await startLocal(t, config, { modules, distances: { ...HEIGHT_DISTANCES, snapshotBlocks }, ...parts });
     const upgrade = (...words: string[]) => runSealstone("upgrade", ...words, "--node", node.rpcUrl);
     const heightOf = async (): Promise<number> => (await jsonOf(node, "status")).executedHeight;
     async function submit(plan: object, ...flags: string[]) {
@@ -76,7 +79,7 @@ async function openChain(t: Test) {
     const { transaction } = signOpen({ account, chainId, operations, ...terms });
     t.match(await createRpc({ baseUrl: url, deadlineMs: 60_000 }).submit(transaction.bytes), { ok: true });
   }
-  return { start, send, file, account: payer.account };
+  return { start, send, file, directory, account: payer.account };
 }
 
 t.test("UP12, NM10: the draft for all modules needs only accounts and targets; a plan, a replay and a snapshot load them", async (t) => {
@@ -148,4 +151,47 @@ t.test("NM10: execution waits for an import that a block has begun, and one that
   const rent = [{ name: "rent", version: 1, parameters: { rentPerDay: 1, dayMs: 10 } }];
   await send(node, { ...plan, sequence: 2, height: 1_000_000, modules: rent });
   t.match(await node.ended, { exitCode: 2, reason: /the module rent cannot be loaded: no such file/ });
+});
+
+t.test("NM10, E30: a node loads a peer's snapshot without the states of its modules, and imports them as it starts from it", async (t) => {
+  const { start, send, directory } = await openChain(t);
+  const distances = { ...HEIGHT_DISTANCES, snapshotBlocks: 16, commonHeightsApart: 16, stateSyncLeadMin: 24 };
+  const openStore = (options) => openFileStore({ ...options, limits: { commonHeightsApart: 16 } });
+  const validator = await start(() => undefined, 16, { distances, openStore });
+  const { plan } = await validator.draft("namespaces");
+  // Rent is privileged, so a manifest lists an archive beside its tables.
+  const rent = [{ name: "rent", version: 1, parameters: { rentPerDay: 1, dayMs: 86_400_000 } }];
+  await send(validator, { ...plan, modules: rent, height: (await validator.heightOf()) + LEAD_HEIGHTS });
+  await until("rent is active", async () => (await validator.modules()).lastPlan?.isApplied === true);
+  await send(validator, { ...plan, sequence: 2, height: 1_000_000 });
+  await until("namespaces are planned", async () => (await validator.modules()).plan !== null);
+  const plannedAt = await validator.heightOf();
+  await until("a snapshot has both", async () => (await validator.heightOf()) > plannedAt + 40);
+
+  const config = await writeGuestFiles({ directory, validators: 1, name: "g0", twinOf: undefined });
+  /** So few blocks would overtake the snapshot, so none comes before its pages are asked for. */
+  const openNetwork: typeof createNetwork = async (options) => {
+    const network = await createNetwork(options);
+    const { request } = network;
+    let isLoading = false;
+    const slow: typeof request = async (peer, wanted, bounds) => {
+      isLoading ||= wanted.type === "parts";
+      return wanted.type === "blocks" && !isLoading ? { type: "blocks", blocks: [], openings: [] } : request(peer, wanted, bounds);
+    };
+    return Object.assign(network, { request: slow });
+  };
+  const imported: string[] = [];
+  const note = (name: string): number => imported.push(name);
+  const syncing = await start(note, 16, { config, distances, openStore, openNetwork });
+  t.match(await syncing.ended, { startsAgain: true, reason: /was loaded from peers$/ });
+  t.strictSame(imported, []);
+
+  const synced = await start(note, 16, { config, distances: { ...distances, stateSyncLeadMin: 10_000 }, openStore });
+  t.ok(synced.height > plannedAt);
+  t.strictSame(imported, ["rent", "namespaces"], "the active module, then the planned one");
+  const height = (await validator.heightOf()) + 3;
+  await until("it follows", async () => (await synced.heightOf()) > height);
+  const [ours, theirs] = await Promise.all([synced, validator].map((node) => jsonOf(node, `blocks/${height}`)));
+  t.match(ours.stateRoot, /^[0-9a-f]{64}$/);
+  t.equal(ours.stateRoot, theirs.stateRoot);
 });
