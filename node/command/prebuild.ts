@@ -3,7 +3,7 @@
  *  sources run. This file never creates one. */
 
 import { createHash } from "node:crypto";
-import { closeSync, existsSync, openSync, readdirSync, readSync } from "node:fs";
+import { closeSync, existsSync, openSync, readdirSync, readSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
 import process from "node:process";
 import { fileURLToPath, pathToFileURL } from "node:url";
@@ -23,6 +23,9 @@ export const PREBUILT_PROGRAMS = [
 
 export type PrebuiltProgram = (typeof PREBUILT_PROGRAMS)[number];
 
+/** It has a build of its own. In the common one it would link hundreds of chunks, which took a third of its start. */
+export const NODE_PROGRAM: PrebuiltProgram = "scripts/programs/validator_node.ts";
+
 /** These folders hold all project code that a prebuilt program imports. */
 export const PREBUILT_FOLDERS: readonly string[] = [
   "types",
@@ -40,20 +43,27 @@ export const PREBUILT_FOLDERS: readonly string[] = [
   "scripts",
 ];
 
+/** A running validator and its bundler import less than half of the sources. */
+const NODE_FOLDERS = [
+  ...PREBUILT_FOLDERS.filter((folder) => !["client", "simulator", "testnet", "scripts"].includes(folder)),
+  "scripts/programs",
+  "scripts/package",
+];
+
 export const PREBUILDS = join(CACHE, "prebuilds");
 
 /** npm writes it with each installation. */
 const INSTALLED = join("node_modules", ".package-lock.json");
-const NAME_DIGITS = 32;
+/** A name is two hashes: of the sources of a running validator, and of all others. */
+const HASH_DIGITS = 16;
 const PINNED_VARIABLE = "SEALSTONE_PREBUILD";
 
 /** The directory for the prebuild of the current sources, whether or not it exists. Undefined if the sources must run: on Deno, in the
  *  package, without an npm installation, and with SEALSTONE_SOURCES set. */
 export function prebuildDirectory(): string | undefined {
-  const isCheckout = moduleFile(".ts") === ".ts";
-  if (OWN_RUNTIME !== "node" || !isCheckout || (process.env.SEALSTONE_SOURCES ?? "") !== "") return undefined;
-  const pinned = process.env[PINNED_VARIABLE] ?? "";
-  if (dirname(pinned) === PREBUILDS && existsSync(pinned)) return pinned;
+  if (!isPrebuildWanted()) return undefined;
+  const pinned = pinnedDirectory();
+  if (pinned !== undefined) return pinned;
   if (current === undefined) {
     current = { name: prebuildNameOf(PROJECT_ROOT) };
     queueMicrotask(() => {
@@ -61,6 +71,31 @@ export function prebuildDirectory(): string | undefined {
     });
   }
   return current.name === undefined ? undefined : join(PREBUILDS, current.name);
+}
+
+/** A prebuild in which `validator_node.ts` and its workers are current. Its other programs may be stale. */
+export function nodePrebuildDirectory(): string | undefined {
+  return isPrebuildWanted() ? (pinnedDirectory() ?? findNodePrebuild(PROJECT_ROOT, PREBUILDS)) : undefined;
+}
+
+/** Takes the newest that fits, since the oldest are removed first. */
+export function findNodePrebuild(root: string, prebuilds: string): string | undefined {
+  try {
+    const names = readdirSync(prebuilds).filter((name) => name.length === 2 * HASH_DIGITS);
+    const hash = hashOfSources(root, sourcesIn(root, NODE_FOLDERS).filter(isNodeSource));
+    const fitting = names.filter((name) => name.startsWith(hash)).map((name) => join(prebuilds, name));
+    return fitting.sort((left, right) => statSync(right).mtimeMs - statSync(left).mtimeMs)[0];
+  } catch {
+    return undefined;
+  }
+}
+
+const isPrebuildWanted = (): boolean =>
+  OWN_RUNTIME === "node" && moduleFile(".ts") === ".ts" && (process.env.SEALSTONE_SOURCES ?? "") === "";
+
+function pinnedDirectory(): string | undefined {
+  const pinned = process.env[PINNED_VARIABLE] ?? "";
+  return dirname(pinned) === PREBUILDS && existsSync(pinned) ? pinned : undefined;
 }
 
 /** Makes this process and all that it starts use the present prebuild, even if a source changes meanwhile. Hashing the sources is a tenth
@@ -76,7 +111,9 @@ let current: { readonly name: string | undefined } | undefined;
  *  path. Undefined if some of these cannot be read, as in an image that has only what a validator needs. */
 export function prebuildNameOf(root: string): string | undefined {
   try {
-    return hashOfSources(root).slice(0, NAME_DIGITS);
+    const sources = sourcesIn(root, PREBUILT_FOLDERS);
+    const others = sources.filter((file) => !isNodeSource(file));
+    return hashOfSources(root, sources.filter(isNodeSource)) + hashOfSources(root, others);
   } catch {
     return undefined;
   }
@@ -85,14 +122,21 @@ export function prebuildNameOf(root: string): string | undefined {
 /** For a path below one of the PREBUILT_FOLDERS. */
 export const isPrebuildSource = (file: string): boolean => file.endsWith(".ts") && !/^modules[\\/]\w+[\\/]test[\\/]/.test(file);
 
-function hashOfSources(root: string): string {
-  const sources = PREBUILT_FOLDERS.flatMap((folder) =>
-    readdirSync(join(root, folder), { recursive: true, encoding: "utf8" }).map((file) => `${folder}/${file}`),
-  ).filter(isPrebuildSource);
+const NODE_SOURCE = new RegExp(`^(?!modules/\\w+/(sim|commands|panel)\\b)(${NODE_FOLDERS.join("|")})/`);
+
+export const isNodeSource = (source: string): boolean => NODE_SOURCE.test(source);
+
+function sourcesIn(root: string, folders: readonly string[]): readonly string[] {
+  const filesOf = (folder: string) =>
+    readdirSync(join(root, folder), { recursive: true, encoding: "utf8" }).map((file) => `${folder}/${file}`);
+  return folders.flatMap(filesOf).filter(isPrebuildSource).sort();
+}
+
+function hashOfSources(root: string, sources: readonly string[]): string {
   const hash = createHash("sha256").update(root);
   // A buffer for each file would cost every start a full garbage collection.
   const buffer = Buffer.allocUnsafe(1 << 18);
-  for (const file of [INSTALLED, "package-lock.json", "package.json", "tsconfig.json", ...sources.sort()]) {
+  for (const file of [INSTALLED, "package-lock.json", "package.json", "tsconfig.json", ...sources]) {
     const descriptor = openSync(`${root}/${file}`, "r");
     let length = 0;
     try {
@@ -105,7 +149,7 @@ function hashOfSources(root: string): string {
     }
     hash.update(`\0${file}\0${length}\0`);
   }
-  return hash.digest("hex");
+  return hash.digest("hex").slice(0, HASH_DIGITS);
 }
 
 /** The name of a program's file in a prebuild, without the extension. */
@@ -128,7 +172,7 @@ export function prebuiltWorker(program: PrebuiltProgram): URL | undefined {
 export async function runProgram(
   program: PrebuiltProgram,
   fromSources: () => Promise<unknown>,
-  directory = prebuildDirectory(),
+  directory = program === NODE_PROGRAM ? nodePrebuildDirectory() : prebuildDirectory(),
 ): Promise<void> {
   const file = findPrebuilt(program, directory);
   await (file === undefined ? fromSources() : import(pathToFileURL(file).href));

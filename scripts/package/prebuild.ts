@@ -21,7 +21,9 @@ import type { Plugin } from "esbuild";
 import { PROJECT_ROOT } from "../../node/command/paths.ts";
 import {
   entryNameOf,
+  isNodeSource,
   isPrebuildSource,
+  NODE_PROGRAM,
   PREBUILT_FOLDERS,
   PREBUILT_PROGRAMS,
   type PrebuiltProgram,
@@ -37,22 +39,32 @@ const NATIVE_PACKAGES = ["sodium-native", "@chainsafe/blst", "@chainsafe/hashtre
 /** For packages that are written as CommonJS. */
 const REQUIRE = 'import { createRequire as requireAt } from "node:module"; const require = requireAt(import.meta.url);';
 
-/** It has a build of its own. In the common one it would link hundreds of chunks, which took a third of its start. */
-const NODE_PROGRAM: PrebuiltProgram = "scripts/programs/validator_node.ts";
-/** The bundler makes a chunk for each set of lazy imports that share code. If all parts of modules import these, they are one chunk. */
-const NODE_BASE = ["node/operator/validator_process.ts", "node/operator/command_line.ts", "modules/index.ts"];
-const MODULE_PART = /[\\/]modules[\\/]\w+[\\/](node|(node|state)[\\/]index)\.ts$/;
+/** Every node imports these as it starts. As lazy imports they would be some 50 more files to find and link. */
+const ALWAYS_IMPORTED =
+  /\bimport\(("[./]+\/(?:(?:\w+\/)?node|\w+\/node\/index|(?:markets|members|builders)\/state\/index|validator_process)\.ts")\)/g;
+/** The bundler makes a chunk for each set of lazy imports that share code. If all of them import the node, that is one chunk. */
+const NODE_BASE = ["node/operator/command_line.ts", "modules/index.ts"];
+const LAZY_PART = /[\\/](modules[\\/](?!markets|members|builders)\w+[\\/]state[\\/]index|operator[\\/]successor|metrics[\\/]metrics)\.ts$/;
 
-/** Worker threads and data files resolve relative to the module's source. `base` is added to the imports of each module's part. */
-const sourcesWith = (base: readonly string[]): Plugin => ({
+function forNodeProgram(source: string, path: string): string {
+  const imports = LAZY_PART.test(path) ? NODE_BASE.map((file) => `import ${JSON.stringify(join(PROJECT_ROOT, file))};`) : [];
+  const eager = source.replace(ALWAYS_IMPORTED, (_, specifier: string) => {
+    const name = `imported${imports.length}`;
+    imports.push(`import * as ${name} from ${specifier};`);
+    return `Promise.resolve(${name})`;
+  });
+  return [eager, ...imports].join("\n");
+}
+
+/** Worker threads and data files resolve relative to the module's source. */
+const sourcesWith = (rewrite: (source: string, path: string) => string): Plugin => ({
   name: "sources",
   setup(build) {
-    const imports = base.map((file) => `\nimport ${JSON.stringify(join(PROJECT_ROOT, file))};`).join("");
     build.onLoad({ filter: /\.ts$/ }, ({ path }) => {
       const places = { url: pathToFileURL(path).href, dirname: dirname(path), filename: path };
       const place = (_: string, name: keyof typeof places): string => JSON.stringify(places[name]);
       const source = readFileSync(path, "utf8").replace(/import\.meta\.(url|dirname|filename)/g, place);
-      return { loader: "ts", contents: MODULE_PART.test(path) ? source + imports : source };
+      return { loader: "ts", contents: rewrite(source, path) };
     });
   },
 });
@@ -92,13 +104,15 @@ export async function makePrebuild(place: string, isCurrent: () => boolean): Pro
       });
     const others = PREBUILT_PROGRAMS.filter((program) => program !== NODE_PROGRAM);
     const built = [
-      await bundle(others, [sourcesWith([])]),
-      await bundle([NODE_PROGRAM], [sourcesWith(NODE_BASE), WITHOUT_SIMULATION_AND_COMMANDS]),
+      await bundle(others, [sourcesWith((source) => source)]),
+      await bundle([NODE_PROGRAM], [sourcesWith(forNodeProgram), WITHOUT_SIMULATION_AND_COMMANDS]),
     ];
     for (const input of built.flatMap(({ metafile }) => Object.keys(metafile.inputs))) {
       const isNamed = input.includes("node_modules/") || (PREBUILT_FOLDERS.includes(input.split("/")[0] ?? "") && isPrebuildSource(input));
       assert(isNamed, `a change of ${input} changes the name of the prebuild`);
     }
+    for (const input of Object.keys(built[1]?.metafile.inputs ?? {}))
+      assert(input.includes("node_modules/") || isNodeSource(input), `a change of ${input} changes the first half of the name`);
     // The user who installs is often not the one who runs it.
     chmodSync(beside, statSync(dirname(place)).mode);
     // Syncs the files. A power cut could otherwise leave an empty program, which would exit with success.

@@ -1,12 +1,14 @@
 /** The prebuild: what names it, that its programs run, and that nothing depends on its being there. */
 
 import { execFileSync } from "node:child_process";
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync, utimesSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, utimesSync, writeFileSync } from "node:fs";
+import { basename, join } from "node:path";
 import process from "node:process";
 import t from "tap";
 import {
+  findNodePrebuild,
   findPrebuilt,
+  NODE_PROGRAM,
   PREBUILDS,
   PREBUILT_FOLDERS,
   PREBUILT_PROGRAMS,
@@ -16,6 +18,7 @@ import {
 } from "../../../node/command/prebuild.ts";
 import { commandLineOf, OWN_RUNTIME, PROJECT_ROOT } from "../../../node/command/runtimes.ts";
 import { makePrebuild, PREBUILDS_MAX, providePrebuild } from "../../../scripts/package/prebuild.ts";
+import { MODULES } from "../../support/modules.ts";
 
 const ONLY_WITH_PREBUILDS = { skip: prebuildDirectory() === undefined };
 
@@ -54,6 +57,31 @@ t.test("prebuildNameOf: whatever a prebuild is made of changes its name, and not
   t.equal(prebuildNameOf(root), undefined, "a checkout that is not whole has none");
 });
 
+t.test("findNodePrebuild: a validator takes a whole prebuild, and only while its own sources are unchanged", async (t) => {
+  const root = makeCheckout(join(t.testdir(), "one"));
+  const prebuilds = join(root, "prebuilds");
+  for (const folder of ["scripts/programs", "scripts/package", "modules/rent/sim", "modules/rent/state"])
+    mkdirSync(join(root, folder), { recursive: true });
+  t.equal(findNodePrebuild(root, prebuilds), undefined);
+  const build = (suffix = ""): string => {
+    const place = join(prebuilds, `${prebuildNameOf(root)}${suffix}`);
+    mkdirSync(place, { recursive: true });
+    return place;
+  };
+  build("-unfinished");
+  t.equal(findNodePrebuild(root, prebuilds), undefined);
+  const first = build();
+  utimesSync(first, 1, 1);
+  for (const file of ["client/rpc.ts", "modules/rent/sim/index.ts", "modules/rent/commands.ts"]) writeFileSync(join(root, file), "2");
+  t.equal(findNodePrebuild(root, prebuilds), first);
+  for (const file of ["node/rpc/app.ts", "modules/rent/state/index.ts", NODE_PROGRAM, "scripts/package/prebuild.ts", "package.json"]) {
+    const newest = build();
+    t.equal(findNodePrebuild(root, prebuilds), newest);
+    writeFileSync(join(root, file), "2");
+    t.equal(findNodePrebuild(root, prebuilds), undefined, file);
+  }
+});
+
 t.test("runProgram: from the prebuild where it has the program, otherwise from the sources", async (t) => {
   const place = t.testdir({ "scripts_programs_launcher.mjs": 'process.env.RAN_FROM = "prebuild";' });
   const fromSources = async (): Promise<void> => void Object.assign(process.env, { RAN_FROM: "sources" });
@@ -80,6 +108,18 @@ t.test("makePrebuild: all programs are in it and answer as their sources do; the
   const help = (file: string): string =>
     execFileSync(process.execPath, [file, "--help"], { encoding: "utf8", env: { ...process.env, SEALSTONE_SOURCES: "1" } });
   t.equal(help(findPrebuilt("scripts/programs/validator.ts", place) ?? ""), help(join(PROJECT_ROOT, "scripts/validator.ts")));
+
+  const linked = new Set([basename(findPrebuilt(NODE_PROGRAM, place) ?? "")]);
+  let code = "";
+  for (const file of linked) {
+    const text = readFileSync(join(place, file), "utf8");
+    code += text;
+    for (const [, name = ""] of text.matchAll(/(?:from|import)\s*"\.\/([^"]+)"/g)) linked.add(name);
+  }
+  const lazyStates = new Set(code.match(/import\(\s*"\.\/state-[^"]+"/g));
+  t.equal(lazyStates.size, MODULES.filter(({ api }) => api.legacy === undefined).length, "NM10: each declared module's state stays lazy");
+  t.notMatch(code, /import\(\s*"\.\/node-/, "node parts are linked with the node");
+  t.ok(linked.size <= 16, `a validator links ${linked.size} files`);
 
   await makePrebuild(join(prebuilds, "overtaken"), () => false);
   t.equal(readdirSync(prebuilds).filter((name) => name.startsWith("overtaken")).length, 0, "a source was saved meanwhile");
