@@ -115,6 +115,7 @@ function simulations(tool: MakeCheck): Check[] {
     tool("simulate 4 seeds with real signatures and sealing", "simulate", "scripts/simulate.ts", "--seeds", "5..8", "--bls"),
     combined("every operation", "--no-consensus", "--every-operation", "--seeds", COVERING_SEEDS),
     combined("one seed on a cluster", "--seed", "3"),
+    tool("simulate costs of operations and tables", "simulate", "scripts/simulate.ts", "--costs"),
     tool("twins, exhaustive and small", "simulate", "scripts/twins.ts", "--rounds", "2", "--phases", "1", "--exhaustive"),
     tool("chaos, three more scenarios on real processes", "simulate", "scripts/chaos.ts", ...scenarios),
     tool("mutants, the canary", "simulate", "scripts/mutants.ts", "--only", CANARY),
