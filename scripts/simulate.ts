@@ -8,7 +8,6 @@ import { CommandFailure, EXIT_CODES, messageOf } from "../node/command/failure.t
 import { runCommand } from "../node/command/run.ts";
 import { operationNamesOf } from "../simulator/combined/operations.ts";
 import { combinedModulesOf, expandCombinedSeed } from "../simulator/combined/seeds.ts";
-import { runCosts } from "../simulator/costs/command.ts";
 import { EPOCH_CATALOG } from "../simulator/epochs/catalog.ts";
 import { FAST_CATALOG } from "../simulator/fast_finality/catalog.ts";
 import type { SimulatedModule } from "../simulator/module_sim.ts";
@@ -51,7 +50,8 @@ async function main(args: readonly string[]): Promise<number> {
   for (const file of [options.reportFile, options.junitFile]) if (file !== undefined) writeOrFail(file, "");
   if (options.story !== undefined) return playScriptedScenarios(options.story, options.modules, say);
   const { costs, speed, scenario: file } = options;
-  if (costs !== undefined) return runCosts({ ...options, costs });
+  // Only this check needs the native verifiers.
+  if (costs !== undefined) return (await import("../simulator/costs/command.ts")).runCosts({ ...options, costs });
   if (speed?.mode === "strategies") return runStrategies({ ...options, speed });
   if (speed?.mode === "search")
     return runSearch({ ...options, speed }, file === undefined ? file : readScenarioOrFail(file, options.modules));

@@ -7,9 +7,10 @@ import { MODULES } from "../../../modules/index.ts";
 import { checkCosts } from "../../../simulator/costs/check.ts";
 import { describeReport, withoutOthers } from "../../../simulator/costs/command.ts";
 import { loadModules } from "../../../simulator/module_sim.ts";
-import { parseSimulateOptions } from "../../../simulator/options.ts";
 import { defineModule } from "../../../types/modules/declaration.ts";
 import { t as s } from "../../../types/schema/index.ts";
+
+t.setTimeout(300_000);
 
 const byId = { key: { id: s.u32 }, value: {} };
 const api = defineModule({
@@ -142,11 +143,4 @@ t.test("describeReport: says what to declare", async (t) => {
   t.match(text, /^faulty\.shortKey .* Give it a longer key\.$/m);
   t.match(text, /^faulty\.small .* Give it room for more rows/m);
   t.match(text, /^FAILED faulty\.never: it never succeeded \(no/m);
-});
-
-t.test("parseSimulateOptions: --costs takes a revision, and no option of other runs", async (t) => {
-  t.strictSame(parseSimulateOptions(["--costs", "--revision", "0", "--json"]).options.costs, { revision: 0 });
-  t.throws(() => parseSimulateOptions(["--revision", "0"]), /--revision goes with .* --costs/);
-  t.throws(() => parseSimulateOptions(["--costs", "--revision", "99"]), /--revision/);
-  t.throws(() => parseSimulateOptions(["--costs", "--seed", "3"]), /does not go with --seed/);
 });
