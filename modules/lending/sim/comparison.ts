@@ -3,6 +3,7 @@
 
 import { linked } from "../../../client/operations.ts";
 import { createStream, type Stream } from "../../../simulator/trace/streams.ts";
+import { LATEST_REVISION } from "../../../types/revisions.ts";
 import { type Holder, nameOf } from "../../margin/sim/invariants.ts";
 import { show } from "../../margin/sim/tables.ts";
 import * as margin from "../../margin/sim/world.ts";
@@ -53,14 +54,16 @@ class FollowedWorld extends LendingWorld {
   }
 }
 
+/** Seeds whose tens are odd have the latest revision, and the others 0. */
 export function compareLending({ seed, steps }: { readonly seed: number; readonly steps: number }): Comparison {
   const stream = createStream(seed, "lending comparison");
   const parameters = {
     collateral: `ETH/USD:${SPOT}:${stream.pick(["10%", "20%"])}:${stream.pick([60_000, 1_000_000])}`,
     periodSeconds: PERIOD_SECONDS,
   };
+  const revision = (Math.floor(seed / 10) % 2) * LATEST_REVISION;
   // With margin's own state named, a failed handler reaches the follower.
-  const world = new FollowedWorld({ parameters, lendingLimits: LIMITS, fees: { takerPpm: 2_000 }, state: marginState });
+  const world = new FollowedWorld({ parameters, lendingLimits: LIMITS, fees: { takerPpm: 2_000 }, state: marginState, revision });
   const compared = world.follower?.compared as Map<string, number>;
   const scale = stream.pick([300, 4_000, 30_000]);
   try {

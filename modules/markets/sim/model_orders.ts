@@ -183,7 +183,12 @@ export class ModelOrderOperations extends ModelValidation {
     const height = Number(fields.value("height"));
     this.failIf(height !== 0 && height < this.model.height, CODES.endPassed);
     const subaccount = this.#served(fields, "trade", ALL_MARKETS);
-    if (this.isFine && subaccount !== undefined) this.model.subaccounts.set(subaccount.name, { ...subaccount, cancelAfter: height });
+    if (!this.isFine || subaccount === undefined) return;
+    const { model } = this;
+    const { name, cancelAfter } = subaccount;
+    if (model.changes.boundedTrading && cancelAfter !== 0 && cancelAfter < model.height)
+      model.marks.cancelAll(name, { market: ALL_MARKETS, sides: 3 }, { isUndoable: this.acting.isUndoable === true });
+    model.subaccounts.set(name, { ...model.subaccountOf(name), cancelAfter: height });
   }
 
   protected quote(fields: ModelFields): void {

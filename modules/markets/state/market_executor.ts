@@ -153,7 +153,8 @@ export class MarketExecutor implements OperationHandler {
     const used = holdings.records.count;
     undo.open();
     const code = this.#dispatch(kind, at) || this.#accounts.payForHoldings(used);
-    if (code === OPERATION_CODES.ok) undo.close();
+    // X76: a refusal keeps what it has settled, or the subaccount would get the penalty for a rollback.
+    if (code === OPERATION_CODES.ok || holdings.records.count === used) undo.close();
     else {
       undo.rollBack();
       this.forget();

@@ -11,7 +11,7 @@ import { AGENT_RIGHTS, CANCEL_SIDES, ORDER_OPTIONS } from "../../../types/market
 import { ALL_MARKETS, MARKET_STATES, ORDER_ID_MAX, QUOTE_LAYERS, quoteOrderId } from "../../../types/markets/markets.ts";
 import { OPERATION_CODES } from "../../../types/transactions/result_codes.ts";
 import { PRICE_MAX } from "../limits.ts";
-import { isWhole } from "./cancel_marks.ts";
+import { isWhole, WHOLE } from "./cancel_marks.ts";
 import { mulDivFloor, PPM } from "./integers.ts";
 import type { MarketBlockContext } from "./market_block.ts";
 import { FIELD, MARKET, ORDER, ORDER_FLAG_CUT, ORDER_FLAG_QUOTE, STATUS, SUBACCOUNT } from "./market_layout.ts";
@@ -210,7 +210,12 @@ export class OrderExecutor {
     if (height !== 0 && height < this.#context.height) return CODES.endPassed;
     const denied = this.#validateParty(at, AGENT_RIGHTS.trade, ALL_MARKETS);
     if (denied !== ok) return denied;
-    this.#state.subaccounts.setInteger(this.#party.subaccount, SUBACCOUNT.cancelAfter, height);
+    const { subaccounts, marks, changes } = this.#state;
+    const { subaccount } = this.#party;
+    const before = subaccounts.getInteger(subaccount, SUBACCOUNT.cancelAfter);
+    // X132: orders that wait for their turn to end must not trade again.
+    if (before !== 0 && before < this.#context.height && changes.boundedTrading) marks.cancelAll(subaccount, WHOLE);
+    subaccounts.setInteger(subaccount, SUBACCOUNT.cancelAfter, height);
     return ok;
   }
 

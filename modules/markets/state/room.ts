@@ -46,6 +46,14 @@ export class Room {
     return true;
   }
 
+  /** For a taker. A forced order falls back on the room of forced trades, so that others cannot stop liquidations by using up the cancels. */
+  useTakersCancels(count: number, isForced: boolean): boolean {
+    if (this.useCancels(count)) return true;
+    if (!isForced || this.forcedTrades <= 0) return false;
+    this.forcedTrades -= count;
+    return true;
+  }
+
   copy(): Room {
     return Object.assign(new Room(), this);
   }

@@ -150,14 +150,14 @@ export class MarketTrading {
       const resting = book.first(market, !isSell, best);
       const reason = this.#whyNoTrade(order, resting);
       if (reason !== undefined) {
-        if (!step.room.useCancels(1)) return step.drop(order, GONE_REASONS.room);
+        if (!step.room.useTakersCancels(1, isForced)) return step.drop(order, GONE_REASONS.room);
         step.cancel(resting, reason);
         continue;
       }
       if (!isFree && (isForced ? step.room.forcedTrades : step.room.tradesLeft) <= 0) return step.drop(order, GONE_REASONS.room);
       const [buyer, seller] = [isSell ? resting : order, isSell ? order : resting];
       if (!step.trade({ buyer, seller, price: best, taker: isSell ? "sell" : "buy" })) {
-        if (step.isTaking(order) && !step.room.useCancels(step.weight)) return step.drop(order, GONE_REASONS.room);
+        if (step.isTaking(order) && !step.room.useTakersCancels(step.weight, isForced)) return step.drop(order, GONE_REASONS.room);
         continue;
       }
       if (isForced) step.room.forcedTrades -= step.weight;

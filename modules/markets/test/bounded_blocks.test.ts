@@ -82,6 +82,30 @@ t.test("X132: subaccounts without orders count among the expiries of a block", a
   t.same([endsOf(world.run()), endsOf(world.run())], [[], ["silence"]]);
 });
 
+t.test("X132, X18: a new cancelAfter does not bring back the orders that wait for their turn to end", async (t) => {
+  const world = openSpot(1, { endsMax: 1 });
+  const cancelAfter = (blocks: number) => ({ type: "cancelAfter", subaccount: 0, height: world.ledger.height + blocks }) as const;
+  world.must(["alice", cancelAfter(1)], ["carol", cancelAfter(1), sale()]);
+  world.addTwin();
+  const outcome = world.must(["carol", cancelAfter(100), sale({ price: 10_001 })], ["bob", purchase(40, { price: 10_001 })]);
+  t.same(endsOf(outcome), ["cancelled", "fill", "unfilled"]);
+  t.match(
+    outcome.marketEvents.find(({ type }) => type === "fill"),
+    { price: 10_001 },
+  );
+});
+
+t.test("X132, X43: a forced order gets past expired orders when the block has no cancels left", async (t) => {
+  const world = new MarginWorld({ revision: 1, jump: "10%", marketLimits: { endsMax: 1 } });
+  world.open("alice", 103).open("bob", 10_000).open("dave", 10_000).trade("alice", "dave", 1_000);
+  world.report({ [BTC]: 9_400 });
+  const bid = (price: number, tillMs: number) => order("buy", 1_000, price, { mode: "postOnly", tillMs });
+  world.must(["bob", ...times(6, () => bid(9_400, world.timeMs + 100)), bid(9_399, 0)]);
+  world.addTwin();
+  t.same(endsOf(world.run([], 1_000)), [...times(6, () => "time"), "fill"]);
+  t.equal(world.sizeOf("alice"), 0);
+});
+
 t.test("X132: a contract with many orders is settled over several blocks", async (t) => {
   const world = new MarginWorld({ revision: 1, marketLimits: { endsMax: 4 } });
   world.open("alice", 1_000).open("bob", 1_000).trade("alice", "bob", 100);
@@ -163,4 +187,15 @@ t.test("X134: beyond the free holdings a new one costs its sender a fee, and can
     t.same(effectOf(sale({ subaccount: 1 })), [fee, 1], "an order opens the holding that it will be paid into");
     t.same(effectOf({ ...CANCEL_ALL, market: SPOT, number: 5 }), [0n, 1 - revision]);
   }
+});
+
+t.test("X134, X76: where holdings have a fee, a refused order does not take back what it has settled", async (t) => {
+  const world = openSpot(1, { freeHoldingsMax: 9, undoableCancelsMax: 0 });
+  world.must(["alice", sale()]);
+  const { codes } = world.run([
+    ["alice", CANCEL_ALL],
+    ["alice", sale({ size: 1 })],
+    ["alice", sale()],
+  ]);
+  t.same(codes, ["ok", "orderTooSmall", "ok"]);
 });

@@ -86,4 +86,12 @@ export const SERIES_BRANCHES = [
   "X99 series pass to the fund",
 ] as const;
 
-export type Branch = (typeof BRANCHES | typeof SERIES_BRANCHES)[number];
+/** Those that need revision 1 and narrow limits. */
+export const BRANCHES_OF_TURNS = [
+  "X131 bankruptcies go on",
+  "X131 deleveraging goes on",
+  "X131 only the largest are deleveraged",
+  "X132 settling waits for orders",
+] as const;
+
+export type Branch = (typeof BRANCHES | typeof SERIES_BRANCHES | typeof BRANCHES_OF_TURNS)[number];

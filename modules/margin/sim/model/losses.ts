@@ -28,7 +28,10 @@ export function moveMarks(model: Model, moves: ReadonlyMap<Contract, Move>): boo
   for (let round = 0; round < limits.roundsMax; round++) {
     const bankrupt = store.traders.filter((account) => equityOf(account, next) < 0n);
     for (const account of inTurn(model, bankrupt, next)) {
-      if (boundedTrading && passed >= limits.bankruptMax) return false;
+      if (boundedTrading && passed >= limits.bankruptMax) {
+        model.reach("X131 bankruptcies go on");
+        return false;
+      }
       passed += Math.max(1, account.positions.length);
       if (boundedTrading) topUp(model, account, next);
       if (equityOf(account, next) < 0n) passToFunds(model, account, next);
@@ -111,6 +114,8 @@ function deleverage(model: Model, contract: Contract, spare: bigint, cuts: Cuts)
   const total = sum(holders, ({ lots }) => lots);
   const closed = min(abs(size), total);
   cuts.count += holders.length + (closed < abs(size) ? 1 : 0);
+  if (holders.length < all.length) model.reach("X131 only the largest are deleveraged");
+  if (closed < abs(size)) model.reach("X131 deleveraging goes on");
   const shareOf = ({ lots }: { readonly lots: bigint }): bigint => (lots * closed) / total;
   const odd = holders.toSorted((left, right) => descending(left.lots, right.lots)).slice(0, Number(closed - sum(holders, shareOf)));
   if (contract.series !== undefined) model.reach("X99 series deleveraged");

@@ -17,7 +17,7 @@ import {
 } from "./amounts.ts";
 import { change, endOrders, endTrigger, passToFund } from "./changes.ts";
 import { type Move, moveMarks } from "./losses.ts";
-import type { Contract, Model } from "./store.ts";
+import type { Contract, Model, Position } from "./store.ts";
 
 const MINUTE_MS = 60_000;
 const BATCH_MS = 5_000;
@@ -61,8 +61,7 @@ function beginSecond(model: Model, second: number): void {
   }
   store.rules?.endSecond();
   for (const account of store.traders) {
-    const hasOrders = account.positions.some(({ buys, sells, reducers }) => buys + sells > 0n || reducers > 0);
-    if (!hasOrders || !isBelowMaintenance(account) || activePositionsOf(model, account).length === 0) continue;
+    if (!account.positions.some(hasOrders) || !isBelowMaintenance(account) || activePositionsOf(model, account).length === 0) continue;
     model.reach("X43 orders cancelled");
     endOrders(model, account);
   }
@@ -195,6 +194,10 @@ function settle(model: Model, contract: Contract, budget: number): number {
     model.reach("X29 settling goes on");
     return 0;
   }
+  if (hasOrdersIn(model, contract)) {
+    model.reach("X132 settling waits for orders");
+    return left - triggers.length;
+  }
   store.set(fund, { positions: [] });
   store.set(store, { contracts: store.contracts.filter((each) => each !== contract) });
   context.oracles.boundJumps({ feed: contract.listing.feed, market }, undefined);
@@ -202,6 +205,12 @@ function settle(model: Model, contract: Contract, budget: number): number {
   context.emit.contractSettled({ market, mark: Number(contract.mark) });
   return left - triggers.length;
 }
+
+/** X132: a contract is removed only after its last order has ended. */
+export const hasOrdersIn = ({ store }: Model, contract: Contract): boolean =>
+  store.traders.some((account) => hasOrders(positionOf(account, contract)));
+
+const hasOrders = ({ buys, sells, reducers }: Position): boolean => buys + sells > 0n || reducers > 0;
 
 /** Step 7. */
 function updateCalls(model: Model): void {

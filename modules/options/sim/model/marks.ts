@@ -4,6 +4,7 @@ import { GONE_REASONS } from "../../../../types/markets/market_event.ts";
 import { ln, price, sqrt } from "../../../../types/options/black.ts";
 import { lotNotionalOf, max, positionOf, sum } from "../../../margin/sim/model/amounts.ts";
 import { passToFund } from "../../../margin/sim/model/changes.ts";
+import { hasOrdersIn } from "../../../margin/sim/model/marks.ts";
 import type { Contract, Prices, SeriesRules } from "../../../margin/sim/model/store.ts";
 import { type Expiry, intrinsicOf, type Model, type Report, seriesOf, termsOf } from "./store.ts";
 import { endRound } from "./vaults.ts";
@@ -70,7 +71,7 @@ export function settleDue(model: Model): void {
       if (account.isVault && account.positions.every(({ size }) => size === 0n)) endRound(model, account);
     }
     if (budget-- === 0) return;
-    remove(model, series);
+    if (!hasOrdersIn(margin, series)) remove(model, series);
   }
 }
 
