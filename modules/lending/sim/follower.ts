@@ -6,6 +6,7 @@ import type { ActiveModule } from "../../../ledger/modules/interface.ts";
 import type { ExecutableBlock, ExecutionResult } from "../../../types/application.ts";
 import { decodeMarketEvents } from "../../../types/markets/market_event.ts";
 import { SENT_ORDER_ID_FIRST } from "../../../types/markets/markets.ts";
+import { changesOf } from "../../../types/revisions.ts";
 import { findFailure, type Holder, nameOf } from "../../margin/sim/invariants.ts";
 import { eventsOf as marginEventsOf, marginOf, show } from "../../margin/sim/tables.ts";
 import { marketsOf } from "../../markets/state/index.ts";
@@ -92,7 +93,7 @@ export class LendingFollower {
       closes.some((why) => why !== "bankrupt") || ofMargin.some(({ name }) => name === "toppedUp" || name === "contractSettled");
     if (hasOthers || before.series.length + after.series.length > 0) return undefined;
     const moved = before.copy(after, listings);
-    const seized = model.seizures(before, moved);
+    const seized = model.seizures(before, moved, changesOf(ledger.modules.revision));
     const named = (names: readonly string[]) => events.filter(({ name }) => names.includes(name));
     if (seized.length > 0) return this.compare(named(["collateralSeized"]), seized);
     const periodOf = (ms: number): number => Math.floor(ms / (1_000 * periodSeconds));

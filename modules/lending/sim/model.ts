@@ -2,6 +2,7 @@
  *  Positions and marks are taken as given, since margin has its own model. */
 
 import type { AccountId } from "../../../types/ids.ts";
+import type { Changes } from "../../../types/revisions.ts";
 import type { ContractRows, Holder } from "../../margin/sim/invariants.ts";
 import type { LendingLimits } from "../limits.ts";
 import { type Books, ceilDiv, type Listing, max, min, sum } from "./books.ts";
@@ -38,11 +39,13 @@ function staleAfter(listing: Listing, { staleSecondsMax, writeOffSeconds }: Lend
   return { ...listing, isLive: false, staleSeconds: listing.staleSeconds + 1, lotValue, indexValue: over < span ? listing.indexValue : 0 };
 }
 
-/** X112: `moved` has the same accounts as `old`, at the new prices. */
-export function seizures(old: Books, moved: Books): Expected[] {
+/** X112: `moved` has the same accounts as `old`, at the new prices. X131: with `boundedTrading` the lowest h goes first. */
+export function seizures(old: Books, moved: Books, { boundedTrading }: Changes): Expected[] {
+  const rankOf = (holder: Holder): bigint =>
+    boundedTrading ? max(-(2n ** 20n), (1_024n * moved.equityOf(holder)) / max(1n, maintenanceOf(moved, holder))) : 0n;
   const bankrupt = old.reserves.flatMap(({ asset }) => old.borrowersIn(asset)).filter((holder) => moved.equityOf(holder) < 0n);
   return bankrupt
-    .sort((left, right) => left.slot - right.slot)
+    .sort((left, right) => Number(rankOf(left) - rankOf(right)) || left.slot - right.slot)
     .map((holder) => {
       const alone = holder.positions.map((position) => ({ ...holder, slot: 0, positions: [position] }));
       const positionsLoss = sum(alone.map((each) => max(0n, old.equityOf(each) - moved.equityOf(each))));

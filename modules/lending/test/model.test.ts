@@ -10,10 +10,11 @@ import { compareLending } from "../sim/comparison.ts";
 const EVENTS = ["interestCharged", "collateralSold", "collateralSeized", "redeemed"];
 
 t.test("X38, X39, X108 to X114: random lenders, debtors and prices give the model's results", async (t) => {
-  const runs = [1, 2].map((seed) => compareLending({ seed, steps: 200 }));
+  // Seed 11 has the latest revision, and seizes two accounts in one block (X131).
+  const runs = [1, 2, 11].map((seed) => compareLending({ seed, steps: 200 }));
   t.same(
     runs.map(({ difference }) => difference),
-    [undefined, undefined],
+    [undefined, undefined, undefined],
   );
   const missing = [...EVENTS, "supplied", "redemptionQueued", "posted", "loan"].filter(
     (name) => !runs.some(({ compared }) => compared.has(name)),

@@ -3,7 +3,7 @@
 import t from "tap";
 import { margin } from "../api.ts";
 import { compareMargin } from "../sim/comparison.ts";
-import { BRANCHES } from "../sim/model/branches.ts";
+import { BRANCHES, BRANCHES_OF_TURNS } from "../sim/model/branches.ts";
 
 /** The first three have small amounts, amounts near the bounds, and narrow limits. The others run only while something is not reached. */
 const SEEDS = [5, 2, 6, 1, 3, 7, 8, 9];
@@ -31,10 +31,13 @@ t.test("X29 to X32, X35 to X37, X41 to X46, MC1, MC4, MC5: compareMargin: module
 t.test(
   "X131, X132: compareMargin: module and model are equal at the latest revision, with budgets of one account and two orders",
   async (t) => {
-    for (const seed of [15, 18]) {
+    const missed = new Set<string>(BRANCHES_OF_TURNS);
+    for (const seed of [12, 18, 33]) {
       const { difference, reached } = compareMargin({ seed, operations: 5_000 });
       t.equal(difference, undefined, `seed ${seed}`);
       t.ok(reached.has("X45 one fund"), "accounts pass to the fund");
+      for (const name of reached.keys()) missed.delete(name);
     }
+    t.same([...missed], [], "every kind of work waits for a later block");
   },
 );

@@ -27,3 +27,7 @@ t.test("X33, X40, X67, X93 to X103, MC1, MC4, MC5: compareOptions: modules and m
   }
   t.same(missedBy(reached), [], "every branch of the model, every operation and every error is reached");
 });
+
+t.test("X131, X132: compareOptions at the latest revision, with narrow limits of options, margin and the markets", async (t) => {
+  t.equal(compareOptions({ seed: 12, operations: 4_000 }).difference, undefined);
+});
