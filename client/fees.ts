@@ -61,7 +61,7 @@ export function offerFor(request: OfferRequest): bigint | FeeError {
   if (given !== undefined) return given > (ownCap ?? given) ? "feeAboveCap" : given;
   const hidden = kind === "sealed" && request.isPadded === true && quote !== undefined ? hiddenWeightsOf(quote) : [];
   const slotGas = Math.min(CAP_GAS_PER_SLOT, Math.max(1, ...hidden.map((weight) => weight.gas)));
-  const gas = Math.max(slots * slotGas, quote === undefined ? 0 : gasOf(operations, quote, request.transactionKind));
+  const gas = Math.max(slots * slotGas, quote === undefined ? 0 : gasOf(operations, quote, request));
   const cost = (prices: PerDimension, used = gas): bigint => BigInt(costAt(prices, used, kind === "sealed" ? "sealed" : "open"));
   const cap = ownCap ?? BigInt(PRICE_MULTIPLE_MAX) * cost(firstFloorsOf(genesis), Math.min(gas, CAP_GAS_PER_SLOT * slots));
   const needed = cost(quote === undefined ? fixedPrices(genesis.parameters) : kind === "urgent" ? quote.floors : quote.prices);
@@ -85,7 +85,7 @@ function hiddenWeightsOf({ weights, work }: FeeQuote): FeeQuote["weights"] {
 export function gasOf(
   operations: readonly Operation[],
   { weights, furtherWeights = [] }: Pick<FeeQuote, "weights" | "furtherWeights">,
-  transactionKind?: number,
+  { transactionKind }: Pick<OfferRequest, "transactionKind"> = {},
 ): number {
   const all = weightsOf([...weights, ...furtherWeights], { hasGasSlots: true });
   return transactionKind === undefined ? gasOfOperations(operations, all) : (all.transactions[transactionKind] as number);

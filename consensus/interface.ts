@@ -258,7 +258,7 @@ export interface Consensus {
   /** The current view, cheaper than the full status. */
   readonly view: View;
   readonly deltaMs: number;
-  /** LT3: U, about one round trip. Unlike Δ it contains no deviations. */
+  /** LT3: U, about one round trip. Unlike Δ it contains no deviations, so the fetches of LT5 are timed by it. */
   readonly usualDelayMs: number;
   /** Who would lead `view` if it came next, as we see it now. */
   leaderOf(view: View): ValidatorIndex;

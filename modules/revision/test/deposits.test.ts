@@ -198,8 +198,10 @@ t.test("RW4: a subaccount locks a row's deposit in place of an account's, and an
   t.equal(balanceOf(world, STORAGE_DEPOSIT_ACCOUNT), 10n);
   world.send(send("subaccountClose", 0));
   t.equal(balanceOf(world, STORAGE_DEPOSIT_ACCOUNT), 0n);
-  world.send([transfer(BOB, balanceOf(world, ALICE) - 13n - 16n - 24n)]);
-  t.strictSame(world.send([...send("subaccountOpen", 1), ...send("subaccountClose", 1)]), ["fundsTooLow", "subaccountNotFound"]);
+  // After two fees of 13, one unit is missing from the deposit.
+  world.send([transfer(BOB, balanceOf(world, ALICE) - 2n * 13n - 24n)]);
+  t.strictSame(world.send(send("subaccountOpen", 1)), ["fundsTooLow"]);
+  t.equal(balanceOf(world, ALICE), 24n);
 });
 
 t.test("RW5: deposits count as spending", async (t) => {

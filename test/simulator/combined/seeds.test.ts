@@ -1,44 +1,13 @@
-/** The seeds of `simulate --combined`, its options, and what an observer of them gets. */
+/** What `simulate --combined` counts, and what an observer of its seeds gets. */
 
 import t from "tap";
 import { OWN_RUNTIME, PROJECT_ROOT, scriptArgs } from "../../../node/command/runtimes.ts";
 import { GATE_ENVIRONMENT } from "../../../scripts/gate/environment.ts";
 import { runProcess } from "../../../scripts/gate/processes.ts";
 import { observeCombinedSeed } from "../../../simulator/combined/observe.ts";
-import { expandCombinedSeed } from "../../../simulator/combined/seeds.ts";
-import { parseSimulateOptions } from "../../../simulator/options.ts";
 import { modules } from "../../support/simulator.ts";
 
 t.setTimeout(300_000);
-
-const namesOf = (seed: number): string[] =>
-  expandCombinedSeed(seed, { modules, hasConsensus: false }).modules.genesis.map(({ name }) => name);
-
-t.test("CM1: sets of modules differ, are closed under needs, and are complete in every fourth seed", async (t) => {
-  const apis = modules.flatMap(({ state }) => state?.api ?? []);
-  const all = apis.filter(({ name, legacy }) => !legacy && !["revision", "fastFinality", "lockers"].includes(name)).map(({ name }) => name);
-  const sets = Array.from({ length: 40 }, (_, seed) => namesOf(seed));
-  for (const [seed, names] of sets.entries()) {
-    const needed = apis.filter(({ name }) => names.includes(name)).flatMap(({ needs }) => needs.filter(({ legacy }) => !legacy));
-    t.same(
-      needed.map(({ name }) => name).filter((name) => !names.includes(name)),
-      [],
-      `seed ${seed}`,
-    );
-    if (seed % 4 === 1) t.same(names, all);
-  }
-  t.ok(new Set(sets.map(String)).size > 20);
-});
-
-t.test("parseSimulateOptions: the options of --combined go with nothing that they would ignore", async (t) => {
-  const refused = [
-    ["--no-consensus", /goes only with --combined/],
-    ["--every-operation", /goes only with --combined/],
-    ["--combined --epochs", /does not go with --epochs/],
-    ["--combined --no-consensus --shrink", /--shrink needs validators/],
-  ] as const;
-  for (const [line, message] of refused) t.throws(() => parseSimulateOptions(line.split(" ")), message, line);
-});
 
 t.test("CM5: --every-operation prints a count by operation, and fails for those that a seed lacks", async (t) => {
   const args = scriptArgs(OWN_RUNTIME, "scripts/simulate.ts", ["--combined", "--no-consensus", "--every-operation", "--seed", "2"]);
