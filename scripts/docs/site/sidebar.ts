@@ -14,7 +14,7 @@ const inFolder = (folder: string, names: string): string[] => names.split(" ").m
 
 export const CHAPTERS: readonly Chapter[] = [
   { title: "Start", pages: ["docs/index.md", "docs/quick-start.md"] },
-  { title: "Concepts", pages: inFolder("concepts", "finality ledger encrypted-mempool builders trust glossary") },
+  { title: "Concepts", pages: inFolder("concepts", "finality ledger deposits encrypted-mempool builders trust glossary") },
   {
     title: "Build",
     pages: inFolder(
