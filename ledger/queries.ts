@@ -36,6 +36,8 @@ export interface LedgerQueries {
   /** FE2: the prices of the next block, and the use of the last. Undefined on a chain with fixed fees. */
   tariff(): TariffReading | undefined;
   tableSizes(): readonly TableSize[];
+  /** RW2: what a record locks in a table that is under half full. */
+  recordDeposit(): bigint;
   /** GW1: the gas of operations in the next block. Undefined before revision 1. */
   gasSchedule(): GasSchedule | undefined;
   /** The counted work of the last block that this ledger has executed since it was opened or restored. */
@@ -72,6 +74,7 @@ export function createLedgerQueries(
     gasSchedule: () => current().meter.schedule,
     work: () => current().executor.work,
     estimateGas: (transaction) => estimateGas(transaction, current().executor.terms, current().executor.runtime),
+    recordDeposit: () => current().state.deposits.terms?.recordDeposit ?? 0n,
     tableSizes: () => current().state.tableSizes(),
   };
 }

@@ -3,11 +3,13 @@
 
 import "../codecs.ts";
 
-import type { hidden as api } from "../../types/hidden/hidden.ts";
-import { COLLECT_MS } from "../../types/hidden/terms.ts";
+import { hidden as api } from "../../types/hidden/hidden.ts";
+import { COLLECT_MS, POOL_ACCOUNTS_PRICED } from "../../types/hidden/terms.ts";
+import { doublingsOf } from "../../types/modules/rows.ts";
+import { tableLayoutOf } from "../../types/modules/table_layout.ts";
 import { parseSize } from "../catalog.ts";
 import { decimalOf, type MarketName, wholeNumberOf } from "../markets/context.ts";
-import { asInput } from "../modules/assets.ts";
+import { asInput, describeUnits } from "../modules/assets.ts";
 import type { ClientExtension } from "../modules/client.ts";
 import { checkKeys, orThrow } from "../modules/errors.ts";
 import type { ModuleClient, Receipt } from "../modules/interface.ts";
@@ -41,6 +43,8 @@ export interface HiddenClient {
   pools(): Promise<readonly views.HiddenPoolView[]>;
   /** All that is public of a pool, as one node reports it. */
   show(pool: PoolName): Promise<HiddenPoolDetails>;
+  /** The deposit that a new account in the pool locks until it is closed, as in "0.005 USD". Undefined if there is none. */
+  accountDeposit(pool: PoolName): Promise<string | undefined>;
   /** The client's own account, proven, and decrypted here. Undefined if it has none in the pool. */
   account(pool: PoolName): Promise<HiddenAccountView | undefined>;
   /** Deposits or withdraws a public amount. The first deposit opens the account, and pays the venue's fee for it. */
@@ -84,6 +88,7 @@ export const hidden: ClientExtension<"hidden", HiddenClient> = {
         return context.lookUp((catalog) => pools.map((stored) => views.poolViewOf(views.marketOfPool(catalog, stored), stored)));
       },
       show: async (name) => show(context, await context.numberOf(name)),
+      accountDeposit: async (name) => accountDeposit(context, await context.numberOf(name)),
       account: async (name) => accountViewOf(await context.readOwn(await context.numberOf(name))),
       move: (request) => move(context, request),
       close: (request) => close(context, request),
@@ -113,6 +118,16 @@ async function show(context: HiddenContext, pool: number): Promise<HiddenPoolDet
     members: stored.members.map((member) => views.memberViewOf(market, member)),
     results: results.map((result) => views.resultViewOf(market, result)),
   };
+}
+
+/** RW2: the pool's places are an inner bound. */
+async function accountDeposit(context: HiddenContext, pool: number): Promise<string | undefined> {
+  const [{ stored }, { recordDeposit, prices }] = await Promise.all([context.read(pool), context.client.deposits()]);
+  const ofTable = prices["hidden.accounts"]?.units;
+  if (ofTable === undefined) return undefined;
+  const doublings = doublingsOf({ used: stored.members.length, max: POOL_ACCOUNTS_PRICED });
+  const ofPool = recordDeposit * BigInt(tableLayoutOf(api.tables.accounts).recordsPerEntry * 2 ** doublings);
+  return describeUnits(ofPool > ofTable ? ofPool : ofTable, await context.client.asset());
 }
 
 async function open(context: HiddenContext, request: NewHiddenPool): Promise<Governed> {

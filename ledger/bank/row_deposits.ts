@@ -14,7 +14,7 @@ import type { ModuleTree, StoredModule } from "../modules/module_tree.ts";
 import { ACCOUNT, ID_WORDS, idWords } from "../tables/record_layout.ts";
 import type { NonceStore } from "../transactions/nonce_store.ts";
 import type { AccountStore } from "./account_store.ts";
-import { AMOUNT_WORDS, addAmount, copyWords, subtractAmount, writeAmount } from "./amounts.ts";
+import { AMOUNT_WORDS, addAmount, copyWords, readAmount, subtractAmount, writeAmount } from "./amounts.ts";
 
 /** A table whose rows take deposits. A row is named by its position in it, from 0. */
 export interface DepositTable {
@@ -97,6 +97,15 @@ export class RowDeposits {
     const totals = this.#active?.totals;
     const slot = totals?.find(NO_KEY) ?? 0;
     return totals === undefined || slot === 0 ? 0 : totals.word(slot, totals.layout.value);
+  }
+
+  /** What an account has locked in rows. Its id stands at word `at` of `words`. */
+  lockedBy(words: Uint32Array, at: number): bigint {
+    const depositors = this.#active?.depositors;
+    const slot = depositors?.find(words.subarray(at, at + ID_WORDS)) ?? 0;
+    if (depositors === undefined || slot === 0) return 0n;
+    depositors.readValue(slot, this.#held, 0);
+    return readAmount(this.#held, 0);
   }
 
   /** What the next row of a table locks. `inner` is a second bound, such as one bridge's. */

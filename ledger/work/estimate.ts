@@ -1,4 +1,4 @@
-/** GW11: finds the gas that operations need, by running them on the present state and taking everything back. */
+/** GW11: finds the gas and the deposits that operations need, by running them on the present state and taking everything back. */
 
 import type { ParsedTransaction } from "../../types/application.ts";
 import { assert } from "../../types/assert.ts";
@@ -8,6 +8,7 @@ import { FREE_NONCE_MIN } from "../../types/sealing/key_holder.ts";
 import { writeInteger } from "../bank/amounts.ts";
 import type { CallRunner } from "../modules/remote.ts";
 import type { ModuleRuntime } from "../modules/runtime.ts";
+import { idWords } from "../tables/record_layout.ts";
 import { PAYLOAD } from "../transactions/transaction_bytes.ts";
 import type { CostTerms } from "../transactions/transaction_cost.ts";
 
@@ -28,7 +29,9 @@ export function estimateGas(
   reader.load(transaction);
   writeInteger(reader.words, PAYLOAD.nonce, UNUSED_NONCE);
   const gas = meter.gasOfLoaded();
-  if (gas > ESTIMATE_GAS_MAX) return { gas, gasNeeded: gas, isComplete: false };
+  if (gas > ESTIMATE_GAS_MAX) return { gas, gasNeeded: gas, isComplete: false, deposit: 0n };
+  const sender = idWords(transaction.sender);
+  const lockedBefore = state.deposits.lockedBy(sender, 0);
   state.undo.open();
   runtime.isInDryRun = true;
   work.begin(ESTIMATE_GAS_MAX, reader.operationCount);
@@ -36,9 +39,10 @@ export function estimateGas(
   const hasRun = runtime.proofs.unverified(() => calls.runRemote()) !== undefined;
   // What calls spend of their own allowances is not the sender's to pay.
   const [used, isComplete] = [left - work.left, hasRun && !work.isExceeded];
+  const added = state.deposits.lockedBy(sender, 0) - lockedBefore;
   work.end();
   runtime.isInDryRun = false;
   state.undo.rollBack();
   runtime.setBlock(state.meta);
-  return { gas, gasNeeded: Math.max(gas, gasForWork(used)), isComplete };
+  return { gas, gasNeeded: Math.max(gas, gasForWork(used)), isComplete, deposit: added > 0n ? added : 0n };
 }

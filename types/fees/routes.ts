@@ -69,7 +69,7 @@ export function fixedQuoteOf(parameters: Parameters<typeof fixedPrices>[0], heig
 export const gasRoute = defineRoute({
   method: "POST",
   path: "/v1/gas",
-  summary: "The gas that a transaction's operations need in the present state. Nothing is submitted",
+  summary: "The gas and the deposits that a transaction's operations need in the present state. Nothing is submitted",
   body: {
     "application/octet-stream": {
       type: "string",
@@ -82,6 +82,7 @@ export const gasRoute = defineRoute({
       gas: whole.describe("what the operations have"),
       gasNeeded: whole.describe("what they need, and at least `gas`; a gas slot adds the difference"),
       isComplete: t.bool.describe("false: the sender has no account, or they need more than the 32,768 gas that a node tries out"),
+      deposit: t.u128.describe("how much more the sender would have locked in rows afterwards; an operation that fails locks nothing"),
     })
     .named("GasEstimate"),
   errors: {

@@ -60,4 +60,6 @@ export interface GasEstimate {
   readonly gasNeeded: number;
   /** False: the sender could not send them, or they need more than ESTIMATE_GAS_MAX. */
   readonly isComplete: boolean;
+  /** RW2: how much more the sender would have locked in rows afterwards. */
+  readonly deposit: bigint;
 }

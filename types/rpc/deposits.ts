@@ -12,11 +12,14 @@ export const depositsRoute = defineRoute({
   parameters: { account: parameter(t.account.describe("the account whose locked deposits to add"), { isOptional: true }) },
   response: t.object({
     height: t.integer<Height>().describe("The response describes the state after this block."),
+    recordDeposit: t.u128.describe("What a record of 128 bytes locks in a table that is under half full. 0 before revision 1."),
     tables: t
       .list(
         t.object({
           table: t.string.describe('"pendings", "subaccounts", or a module\'s table such as "margin.accounts".'),
-          deposit: t.u128.describe("In smallest units of the fee asset. An inner bound, such as one bridge's, can make it higher."),
+          deposit: t.u128.describe(
+            "In smallest units of the fee asset. An inner bound, such as one bridge's, can make it higher: `POST /v1/gas` includes that.",
+          ),
           rows: t.u32,
           rowsMax: t.u32,
         }),

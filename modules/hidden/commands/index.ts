@@ -4,6 +4,7 @@ import type { Command } from "commander";
 import { hidden } from "../../../client/index.ts";
 import { clientOf } from "../../../node/cli/client.ts";
 import type { ModuleCommands } from "../../../node/cli/commands.ts";
+import { tryDeposits } from "../../../node/cli/deposits.ts";
 import { durationOf } from "../../../node/command/duration.ts";
 import { usageFailure } from "../../../node/command/failure.ts";
 import { HELP_GROUPS } from "../../../node/command/help_groups.ts";
@@ -100,9 +101,12 @@ async function show(name: string | undefined, options: Options & { readonly own?
     return print(options, pools, describePools(pools));
   }
   const pool = await explained(reader.show(name));
-  if ((options.own ?? options.from ?? options.seedFile) === undefined) return print(options, pool, describePool(pool));
+  // A node of an older release has no deposits.
+  const accountDeposit = (await tryDeposits(clientOf(options))) && (await explained(reader.accountDeposit(pool.pool)));
+  const text = describePool(pool) + (accountDeposit === undefined ? "" : `\nA new account locks ${accountDeposit} until it is closed.`);
+  if ((options.own ?? options.from ?? options.seedFile) === undefined) return print(options, { ...pool, accountDeposit }, text);
   const account = await explained((await walletOf(options)).account(pool.pool));
-  print(options, { ...pool, account: account ?? null }, `${describePool(pool)}\n${describeAccount(account)}`);
+  print(options, { ...pool, accountDeposit, account: account ?? null }, `${text}\n${describeAccount(account)}`);
 }
 
 async function order(name: string, words: readonly string[], options: Options & { readonly wait?: true }): Promise<void> {

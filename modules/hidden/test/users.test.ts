@@ -249,6 +249,7 @@ async function checkFall(t, world) {
   t.equal(await audit(traffic, 2, [buyer, seller, taker, ...small]), undefined);
   t.match(await audit(traffic, 2, [buyer, seller]), /the accounts have -3137 of size/, "HO24: the audit can fail");
   t.match((await run("show 2 --from 3")).stdout, /Your position is -31\.37 GOLD, and your equity 24131\.\d+ USD/);
+  t.match((await run("show 2")).stdout, /A new account locks 0\.005(000)? USD until it is closed/, "RW2");
   await traffic.venue.hidden.retire({ pool: 2 });
   t.equal(wholeOf((await seller.hidden.move({ pool: 2, direction: "out", amount: "all", ...FAST })).amount), 24_131);
   t.match((await run(`close ${PERPETUAL} --from 3`)).stdout, /^Block \d+: closed your account/);

@@ -13,9 +13,15 @@ t.test("RW2, RW4: a user sees a deposit before paying it, and gets it back", asy
   t.has(before, { prices: { pendings: { units: 1_000n, rows: 0, rowsMax: 2 ** 25 } }, locked: { units: 0n, rows: 0 } });
   const online = (...words) => runSealstone(...words, "--node", node.rpcUrl);
   t.match((await online("module", "shop", "offer", "--help")).stdout, /a new row locks a deposit until it is removed: .* in shop\./);
-  const { nonce, height } = await payer.send([pend({ to: payee.account, asset: FEE_ASSET, amount: 5n, timeToLiveMs: 0 })], {
-    sealed: false,
+  const pending = pend({ to: payee.account, asset: FEE_ASSET, amount: 5n, timeToLiveMs: 0 });
+  t.has(await payer.deposits({ operations: [pending, pending] }), {
+    recordDeposit: 1_000n,
+    needed: { units: 2_000n },
+    locked: { rows: 0 },
   });
+  await t.rejects(createClient({ url: node.rpcUrl }).deposits({ operations: [pending] }), { reason: "badInput" });
+  await t.rejects(payer.deposits({ operations: [] }), { reason: "badInput" });
+  const { nonce, height } = await payer.send([pending], { sealed: false });
   t.has(await payee.deposits({ account: payer.account, minHeight: height }), { locked: { units: 1_000n, rows: 1 } });
   t.has((await online("balance", payer.account, "--json")).json, { deposits: { units: "1000", rows: 1 } });
   const metrics = await (await fetch(`${node.rpcUrl}/metrics`)).text();

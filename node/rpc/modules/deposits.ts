@@ -12,9 +12,10 @@ export function serveDeposits({ ledger }: Pick<ModulesCore, "ledger">): ServedRo
       .flatMap(({ table, count, countMax, deposit }) =>
         deposit === undefined ? [] : [{ table, deposit, rows: count, rowsMax: countMax }],
       );
-    if (account === undefined) return { height: ledger.height, tables };
+    const prices = { height: ledger.height, recordDeposit: ledger.query("recordDeposit"), tables };
+    if (account === undefined) return prices;
     const depositors = ledger.modules.active.find(({ api }) => REVISION_MODULES.includes(api))?.tables[revision.tables.depositors.name];
     const locked = depositors?.get({ account }) as DepositsResponse["locked"];
-    return { height: ledger.height, tables, locked: locked ?? { amount: 0n, rows: 0 } };
+    return { ...prices, locked: locked ?? { amount: 0n, rows: 0 } };
   });
 }

@@ -87,8 +87,8 @@ t.test("GW4, GW11: each side of a recorded movement adds 20 afterwards, and an e
   t.same(world.send(batch(5)), ["ok", "ok", "ok", EXCEEDED, EXCEEDED]);
   const estimateOf = (slots, sender = ALICE) => world.ledger.query("estimateGas", world.transaction(slots, sender, 0));
   const twin = world.twin();
-  t.same(estimateOf(batch(100)), { gas: 100, gasNeeded: 492, isComplete: true });
-  t.same(estimateOf(burn(10 ** 6)), { gas: 2, gasNeeded: 32_768, isComplete: false });
+  t.same(estimateOf(batch(100)), { gas: 100, gasNeeded: 492, isComplete: true, deposit: 0n });
+  t.same(estimateOf(burn(10 ** 6)), { gas: 2, gasNeeded: 32_768, isComplete: false, deposit: 0n });
   t.match(estimateOf(batch(1), "f".repeat(64)), { isComplete: false });
   const next = world.transaction([...batch(100), gasSlot(392)]);
   twin.execute(world.block([next]));
