@@ -59,7 +59,7 @@ export const SNAPSHOT_MUTANTS: readonly Mutant[] = [
     replace: '< 0 ? "skipped" : "invalid";',
     what: "A node that began with a snapshot calls a block invalid that names a root below it, and stops as diverged when it is certified.",
     needs: "A proposal just above the snapshot that arrives after the snapshot was adopted.",
-    scenario: "root_below_snapshot",
+    test: "test/engine/replica/blocks/header_roots.test.ts",
   },
   {
     name: "blocks-wait-for-claims",

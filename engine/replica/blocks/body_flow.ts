@@ -167,7 +167,7 @@ export function storeBody(context: Context, body: Body): void {
 
 /** later: we have not executed and proven that height yet. skipped: we never will, because we started from a snapshot above it (E31), and we leave
  *  the vote to others. A root at the parent's executed height is compared with the parent's. */
-function validateRoot(context: Context, body: Body): BodyVerdict {
+export function validateRoot(context: Context, body: Body): BodyVerdict {
   const { header } = body.proposal;
   // SP14: a block may only name what we can prove final. Otherwise a validator that lacks those commit votes could never vote again.
   if (header.executedHeight > context.blocks.execution.proven.height) {

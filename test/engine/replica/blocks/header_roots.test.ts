@@ -1,0 +1,32 @@
+/** The verdict on a header's executed root, at a node that began with the snapshot of height 1,000 and has executed two more blocks. */
+
+import t from "tap";
+import { validateRoot } from "../../../../engine/replica/blocks/body_flow.ts";
+import { ROOTS_KEPT } from "../../../../engine/replica/blocks/execution.ts";
+
+const [SNAPSHOT, FINAL] = [1_000, 1_002];
+const rootOf = (height) => `root ${height}`;
+
+function verdictOn(executedHeight, executedRoot = rootOf(executedHeight)) {
+  const execution = {
+    final: { height: FINAL },
+    proven: { height: FINAL },
+    rootAt: (height) => (height >= SNAPSHOT ? rootOf(height) : undefined),
+  };
+  const finalHeader = { executedHeight: SNAPSHOT - 2, executedRoot: rootOf(SNAPSHOT - 2) };
+  const context = { blocks: { execution, bodies: new Map(), finalHeader } };
+  return validateRoot(context, { proposal: { header: { parentHash: "final", executedHeight, executedRoot } } });
+}
+
+t.test("E31: validateRoot compares the roots that it knows, and leaves a recent one below its snapshot to others", async (t) => {
+  const cases = [
+    ["not yet executed", verdictOn(FINAL + 1), "later"],
+    ["our root", verdictOn(SNAPSHOT), "valid"],
+    ["another root", verdictOn(SNAPSHOT, "other"), "invalid"],
+    ["the parent's root", verdictOn(SNAPSHOT - 2), "valid"],
+    ["just below the snapshot", verdictOn(SNAPSHOT - 1), "skipped"],
+    ["the oldest root that others keep", verdictOn(FINAL - ROOTS_KEPT + 1), "skipped"],
+    ["a root that nobody keeps", verdictOn(FINAL - ROOTS_KEPT), "invalid"],
+  ];
+  for (const [title, verdict, expected] of cases) t.equal(verdict, expected, title);
+});
