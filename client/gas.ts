@@ -2,7 +2,8 @@
 
 import "./codecs.ts";
 
-import { type FeeQuote, gasRoute } from "../types/fees/routes.ts";
+import { gasRoute } from "../types/fees/gas_route.ts";
+import type { FeeQuote } from "../types/fees/routes.ts";
 import { GAS_KIND, type GasEstimate, gasForWork, gasSlot, SLOT_GAS_MAX } from "../types/fees/work.ts";
 import { type AccountId, type ChainId, Height } from "../types/ids.ts";
 import { TRANSACTION_OPERATIONS_MAX } from "../types/limits.ts";

@@ -53,8 +53,10 @@ const withoutDescriptions = {
   name: "without-descriptions",
   enforce: "pre",
   transform(code, id) {
-    if (!/\/types\/(rpc\/\w+|\w+\/routes)\.ts$/.test(id)) return undefined;
-    return code.replace(/\.(describe|named)\("[^"\\]*"\)/g, "").replace(/\b(summary|advice|error|notFound): "[^"\\]*"/g, '$1: ""');
+    if (!/\/types\/(rpc\/\w+|\w+\/routes|fees\/(forecast|gas_route))\.ts$/.test(id)) return undefined;
+    return code
+      .replace(/\.(describe|named)\(\s*("[^"\\]*"|'[^'\\]*'),?\s*\)/g, "")
+      .replace(/\b(summary|advice|error|notFound): "[^"\\]*"/g, '$1: ""');
   },
 };
 

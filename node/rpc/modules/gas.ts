@@ -1,7 +1,7 @@
 /** GW11: `POST /v1/gas`. Nobody pays for an estimate, so it takes from the time of the modules' queries (NM6). */
 
 import { TRANSACTION_KINDS } from "../../../types/application.ts";
-import { gasRoute } from "../../../types/fees/routes.ts";
+import { gasRoute } from "../../../types/fees/gas_route.ts";
 import { TRANSACTION_BYTES_MAX } from "../../../types/limits.ts";
 import { bodyOf } from "../http/body.ts";
 import { badRequest, busy, failureResponse, notFound } from "../http/errors.ts";

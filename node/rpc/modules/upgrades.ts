@@ -4,7 +4,7 @@ import { setTimeout as wait } from "node:timers/promises";
 import { declarationHashOf } from "../../../crypto/table_proof.ts";
 import type { PlanTrial } from "../../../ledger/upgrades/plan_trial.ts";
 import { toHex } from "../../../types/bytes.ts";
-import { gasRoute } from "../../../types/fees/routes.ts";
+import { gasRoute } from "../../../types/fees/gas_route.ts";
 import { Height } from "../../../types/ids.ts";
 import type { ModuleApi } from "../../../types/modules/declaration.ts";
 import { declarationToJson } from "../../../types/modules/declaration_json.ts";
