@@ -74,6 +74,10 @@ export const CHANGES = {
     revision: 1,
     without: "Orders that are spread over many options can keep the order table full, so that nobody else can place one.",
   },
+  displacedBuilders: {
+    revision: 1,
+    without: "A validator that bids to itself can fill the table of builders with empty records, at no cost.",
+  },
   holdingFees: {
     revision: 1,
     without: "On a chain with many assets or markets, about a hundred dollars fill the table of holdings, which stops new orders.",

@@ -9,7 +9,7 @@ import type { ModelBlock, ModelContext, ModuleModel, OperationContext } from "..
 import { assert } from "../../../types/assert.ts";
 import type { BuiltBlock } from "../../../types/blocks/builder.ts";
 import { OPERATION_CODES as OP } from "../../../types/transactions/result_codes.ts";
-import { BUILDER_BOND_ACCOUNT, type Operation } from "../../../types/transactions/transaction.ts";
+import { BUILDER_BOND_ACCOUNT, FEE_ACCOUNT, type Operation } from "../../../types/transactions/transaction.ts";
 import { BUILDERS_MAX } from "../api.ts";
 import { BUILDER_CODES } from "../codes.ts";
 
@@ -27,7 +27,7 @@ export interface ModelBuilder {
   readonly ipv4: number;
   readonly port: number;
   /** Height at which the builder began to unbond, or 0. */
-  readonly unbondingAt: number;
+  unbondingAt: number;
   /** Heights of its failures since its last suspension. */
   failures: readonly number[];
   /** Last height of its suspension, or 0. */
@@ -114,7 +114,9 @@ export class BuildersModel implements ModuleModel {
   #pay({ builder: id, proposer }: BuiltBlock, value: bigint): bigint {
     const payee = this.#account(proposer);
     if (payee === undefined || payee.creditsPosted + payee.creditsPending + value >= RANGE) return 0n;
-    (this.get(id) as ModelBuilder).bond -= value;
+    const builder = this.get(id) as ModelBuilder;
+    builder.bond -= value;
+    if (builder.bond < this.#bondMin && this.#model.kernel().changes().displacedBuilders) builder.unbondingAt ||= this.#height;
     this.#model.move({ payer: this.#bondAccount(), payee }, value);
     return value;
   }
@@ -146,8 +148,14 @@ export class BuildersModel implements ModuleModel {
     const registered = this.slots.filter((each) => each !== undefined).length;
     // Tests that fill the table add a lower limit to the ledger's.
     const { buildersMax = BUILDERS_MAX }: LedgerLimits & { readonly buildersMax?: number } = this.#model.limits;
-    if (known === undefined && registered >= buildersMax) failing.push(BUILDER_CODES.builderTableFull);
+    const isFull = known === undefined && registered >= buildersMax;
+    const displaced = isFull ? this.#displaceable() : undefined;
+    if (isFull && displaced === undefined) failing.push(BUILDER_CODES.builderTableFull);
     if (failing.length > 0) return failing;
+    if (displaced !== undefined) {
+      this.#put(this.slots.indexOf(displaced.builder), undefined);
+      this.#model.move({ payer: payee, payee: displaced.payee }, displaced.builder.bond);
+    }
     const free = this.slots.indexOf(undefined);
     const slot = known !== undefined ? this.slots.indexOf(known) : free >= 0 ? free : this.slots.length;
     const kept = known ?? { failures: [], boxedUntil: 0, bond: 0n };
@@ -156,6 +164,14 @@ export class BuildersModel implements ModuleModel {
     this.#put(slot, { id: sender, recipient: account, bond, ipv4: asset, port: index, unbondingAt: 0, failures, boxedUntil });
     this.#model.move({ payer, payee }, amount);
     return failing;
+  }
+
+  #displaceable(): { readonly builder: ModelBuilder; readonly payee: ModelAccount } | undefined {
+    const builder = this.bonds().find(({ unbondingAt }) => unbondingAt !== 0 && this.#height - unbondingAt >= UNBONDING_HEIGHTS);
+    if (builder === undefined || !this.#model.kernel().changes().displacedBuilders) return undefined;
+    const accounts = [this.#account(builder.id), this.#account(FEE_ACCOUNT)];
+    const payee = accounts.find((each) => each !== undefined && each.creditsPosted + each.creditsPending + builder.bond < RANGE);
+    return payee && { builder, payee };
   }
 
   #unbond(builder: ModelBuilder, height: number, failing: number[]): number[] {

@@ -58,4 +58,14 @@ export const MUTANTS: readonly Mutant[] = [
     needs: "A promise out of what does not come in.",
     scenario: "builders_empty_promises",
   },
+  {
+    name: "spent-bond-keeps-its-record",
+    rule: "L17",
+    class: "builders",
+    file: SETTLING,
+    find: "if (isSpent && ",
+    replace: "if (false && ",
+    what: "A proposer that bids to itself can fill the table of builders.",
+    test: "modules/builders/test/builders.test.ts",
+  },
 ];

@@ -5,7 +5,7 @@ import { AMOUNT_WORDS, addAmount, compareAmounts, copyWords, readAmount, writeAm
 import { accountKey } from "../../../ledger/genesis_state.ts";
 import type { BlockContext, FeeHandler, OperationHandler } from "../../../ledger/modules/hooks.ts";
 import type { KernelState } from "../../../ledger/modules/kernel_state.ts";
-import { ACCOUNT, ID_WORDS, idWords } from "../../../ledger/tables/record_layout.ts";
+import { ACCOUNT, ID_WORDS, idText, idWords } from "../../../ledger/tables/record_layout.ts";
 import { recordOffset } from "../../../ledger/tables/record_table.ts";
 import { OPERATION, PAYLOAD } from "../../../ledger/transactions/transaction_bytes.ts";
 import { amountAt } from "../../../ledger/transactions/transaction_cost.ts";
@@ -14,9 +14,10 @@ import type { BidderChange, ExecutableBlock } from "../../../types/application.t
 import { assert } from "../../../types/assert.ts";
 import type { BuiltBlock } from "../../../types/blocks/builder.ts";
 import type { ChainParameters } from "../../../types/genesis.ts";
+import type { AccountId } from "../../../types/ids.ts";
 import { BUILDER_UNBONDING_HEIGHTS } from "../../../types/limits.ts";
 import { OPERATION_CODES as CODES } from "../../../types/transactions/result_codes.ts";
-import { BUILDER_BOND_ACCOUNT, OPERATION_KINDS } from "../../../types/transactions/transaction.ts";
+import { BUILDER_BOND_ACCOUNT, FEE_ACCOUNT, OPERATION_KINDS } from "../../../types/transactions/transaction.ts";
 import { BUILDER_CODES } from "../codes.ts";
 import { BUILDER, type BuilderStore } from "./builder_store.ts";
 
@@ -133,6 +134,9 @@ export class BuilderExecutor implements OperationHandler, FeeHandler {
     if (payee === 0 || !accounts.canCredit(payee, this.#amount, 0)) return 0n;
     builders.takeBond(slot, this.#amount, 0);
     this.#move(this.#bondSlot, payee);
+    const isSpent = compareAmounts(builders.table.words(slot), recordOffset(slot) + BUILDER.bond, this.#bondMin, 0) < 0;
+    if (isSpent && builders.unbondingHeight(slot) === 0 && this.#state.changes.displacedBuilders)
+      builders.startUnbonding(slot, this.#height);
     return value;
   }
 
@@ -159,7 +163,7 @@ export class BuilderExecutor implements OperationHandler, FeeHandler {
     if ((ipv4 === 0) !== (port === 0)) return BUILDER_CODES.endpointIncomplete;
     const found = builders.find(this.#key);
     if (this.#isBelowMin(found, amount)) return CODES.bondTooLow;
-    if (found === 0 && builders.count >= this.#buildersMax) return BUILDER_CODES.builderTableFull;
+    if (found === 0 && builders.count >= this.#buildersMax && !this.#displace()) return BUILDER_CODES.builderTableFull;
     const slot = found === 0 ? builders.add(this.#key) : found;
     builders.setTerms(slot, { words, recipientAt: at + OPERATION.account, ipv4, port });
     builders.addBond(slot, words, amount);
@@ -167,6 +171,23 @@ export class BuilderExecutor implements OperationHandler, FeeHandler {
     this.#move(payer, this.#bondSlot);
     accounts.intake?.add(this.#bondSlot, this.#amount, 0);
     return CODES.ok;
+  }
+
+  /** L17: frees the first record whose bond could be withdrawn, and pays that out. False if there is none. */
+  #displace(): boolean {
+    const { accounts, changes } = this.#state;
+    const builders = this.#builders;
+    const slot = changes.displacedBuilders ? builders.firstUnbondingSince(this.#height - BUILDER_UNBONDING_HEIGHTS) : 0;
+    if (slot === 0) return false;
+    const [words, at] = [builders.table.words(slot), recordOffset(slot)];
+    copyWords(this.#amount, 0, words, at + BUILDER.bond, AMOUNT_WORDS);
+    const payee = [idText<AccountId>(words, at + BUILDER.account), FEE_ACCOUNT]
+      .map((id) => accounts.find(accountKey(id, this.#feeAsset)))
+      .find((each) => each !== 0 && accounts.canCredit(each, this.#amount, 0));
+    if (payee === undefined) return false;
+    builders.remove(slot);
+    this.#move(this.#bondSlot, payee);
+    return true;
   }
 
   #unbond(): number {

@@ -132,6 +132,15 @@ export class BuilderStore implements Undoable {
     return readInteger(this.table.words(slot), recordOffset(slot) + BUILDER.unbondingHeight);
   }
 
+  /** The first slot whose builder began to unbond at or below this height; 0 if there is none. */
+  firstUnbondingSince(height: number): number {
+    for (let slot = 1; slot < this.table.count; slot++) {
+      const began = this.unbondingHeight(slot);
+      if (began !== 0 && began <= height) return slot;
+    }
+    return 0;
+  }
+
   /** L18: decodes the record. A builder whose bond is below `bondMin` may not build. */
   describe(slot: number, bondMin: bigint): Builder {
     return describeRecord(this.#copyOf(slot), bondMin);

@@ -201,13 +201,14 @@ export class AccountExecutor {
     return ok;
   }
 
-  /** X134: the sender pays for the holdings that its operation has added to `used` ones. */
-  payForHoldings(used: number): number {
+  /** X134: the sender of `envelope` pays for the holdings that its operation has added to `used` ones. */
+  payForHoldings(used: number, envelope: Uint32Array): number {
     const { holdings, limits } = this.#state;
     const added = holdings.records.count - used;
     if (added <= 0) return ok;
     writeAmount(this.#amount, 0, BigInt(added) * this.#ledger.deposits.priceOf(HOLDINGS_TABLE, { used, max: limits.holdingsMax }));
-    const [payer, payee] = [this.#accountOf(this.#feeAsset), this.#ledger.accounts.find(accountKey(FEE_ACCOUNT, this.#feeAsset))];
+    const payer = this.#accountOf(this.#feeAsset, envelope);
+    const payee = this.#ledger.accounts.find(accountKey(FEE_ACCOUNT, this.#feeAsset));
     const code = this.#validateMove({ payer, payee, amount: this.#amount });
     if (code === ok) this.#move(payer, payee, this.#amount);
     return code;
@@ -299,8 +300,8 @@ export class AccountExecutor {
   }
 
   /** The slot of the sender's ledger account in an asset; 0 if it is not open. */
-  #accountOf(asset: number): number {
-    copyWords(this.#key, ACCOUNT.id, this.#words, PAYLOAD.sender, ID_WORDS);
+  #accountOf(asset: number, envelope = this.#words): number {
+    copyWords(this.#key, ACCOUNT.id, envelope, PAYLOAD.sender, ID_WORDS);
     this.#key[ACCOUNT.asset] = asset;
     return this.#ledger.accounts.find(this.#key);
   }

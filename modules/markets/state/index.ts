@@ -130,7 +130,7 @@ function start(
   markets.hub = hub;
   const own = createMarketsReader(markets, markets.book);
   const sharding = createSharding(own, { state: markets, hub });
-  const shards = createShardsService({ state: markets, hub, sharding, declared });
+  const shards = createShardsService({ state: markets, hub, sharding, declared, payForHoldings: executor.payForHoldings.bind(executor) });
   const executeAsVenue = createGovernorExecutor({ ledger, genesis, markets, declared });
   const hasShards = (): boolean => markets.shardCount > 1;
   return {

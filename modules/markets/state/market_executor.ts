@@ -4,13 +4,14 @@ import type { OperationHandler } from "../../../ledger/modules/hooks.ts";
 import type { KernelState } from "../../../ledger/modules/kernel_state.ts";
 import type { TransactionReader } from "../../../ledger/transactions/transaction_reader.ts";
 import type { ChainParameters } from "../../../types/genesis.ts";
+import { MARKET_CODES } from "../../../types/markets/codes.ts";
 import { MARKET_OPERATION_KINDS as KINDS } from "../../../types/markets/market_operation.ts";
 import { ALL_MARKETS } from "../../../types/markets/markets.ts";
 import { HUB } from "../../../types/shards/limits.ts";
 import { OPERATION_CODES } from "../../../types/transactions/result_codes.ts";
 import { AccountExecutor } from "./account_executor.ts";
 import type { MarketBlockContext } from "./market_block.ts";
-import { FIELD, MARKET_ASSET } from "./market_layout.ts";
+import { FIELD, MARKET, MARKET_ASSET } from "./market_layout.ts";
 import type { MarketsState, OtherShards } from "./markets_state.ts";
 import { OrderExecutor } from "./order_executor.ts";
 import { MarketParty } from "./party.ts";
@@ -148,11 +149,15 @@ export class MarketExecutor implements OperationHandler {
   }
 
   /** X134. */
+  payForHoldings(used: number, envelope: Uint32Array): number {
+    return this.#accounts.payForHoldings(used, envelope);
+  }
+
   #executeWithFee(kind: number, at: number): number {
     const { undo, holdings } = this.#state;
     const used = holdings.records.count;
     undo.open();
-    const code = this.#dispatch(kind, at) || this.#accounts.payForHoldings(used);
+    const code = this.#dispatch(kind, at) || this.payForHoldings(used, this.#words);
     // X76: a refusal keeps what it has settled, or the subaccount would get the penalty for a rollback.
     if (code === OPERATION_CODES.ok || holdings.records.count === used) undo.close();
     else {
@@ -173,9 +178,24 @@ export class MarketExecutor implements OperationHandler {
     const shard = others.shardOf(at);
     const code = shard === HUB ? this.#executeHere(kind, at) : admitRouted(this.#routing, at, this.#nowMs);
     if (code !== OPERATION_CODES.ok) return code;
-    if (shard !== HUB) others.forward(shard, this.#party.subaccount, at);
-    else if (kind === KINDS.cancelAll && this.#words[at + subject] === ALL_MARKETS) others.cancelEverywhere(this.#party.subaccount, at);
+    if (shard !== HUB) {
+      const isOrder = kind === KINDS.place || kind === KINDS.quote;
+      if (isOrder && others.needsHubHoldings(shard) && !this.#openOnHub(this.#words[at + subject] as number)) return MARKET_CODES.noRoom;
+      others.forward(shard, this.#party.subaccount, at);
+    } else if (kind === KINDS.cancelAll && this.#words[at + subject] === ALL_MARKETS) others.cancelEverywhere(this.#party.subaccount, at);
     return code;
+  }
+
+  /** X134: opens the holdings that an order may open on its shard. False if the hub has no room for them. */
+  #openOnHub(market: number): boolean {
+    const { holdings, markets, limits } = this.#state;
+    const { subaccount } = this.#party;
+    const missing = [MARKET.base, MARKET.quote]
+      .map((word) => markets.get(market, word))
+      .filter((asset) => holdings.find(subaccount, asset) === 0);
+    if (holdings.records.count + missing.length > limits.holdingsMax) return false;
+    for (const asset of missing) holdings.open(subaccount, asset);
+    return true;
   }
 
   #executeHere(kind: number, at: number): number {

@@ -39,6 +39,8 @@ export interface OtherShards {
   shardOf(at: number): number;
   /** Appends an operation to a shard's queue. The shard supplies its result. */
   forward(shard: number, subaccount: number, at: number): void;
+  /** X134: whether the shard had so many holdings after the last block that a new one needs its like on the hub. */
+  needsHubHoldings(shard: number): boolean;
   /** Passes on a `cancelAll` for all markets that the hub has accepted. */
   cancelEverywhere(subaccount: number, at: number): void;
   /** Passes on the state and the auctions of a market on another shard. */

@@ -25,6 +25,7 @@ import { state as marginState } from "../../margin/state/index.ts";
 import { frozenMarketsOf, marketsOf } from "../../markets/state/index.ts";
 import { slotsOf } from "../../oracles/sim/slots.ts";
 import { state as oraclesState } from "../../oracles/state/index.ts";
+import { state as revisionState } from "../../revision/state/index.ts";
 import { state as settlementState } from "../../settlement/state/index.ts";
 import { state as venueState } from "../../venue/state/index.ts";
 import { shards } from "../api.ts";
@@ -319,4 +320,46 @@ t.test("SH12: a client verifies orders and holdings on any shard, and takes no s
   const certified = { ...signed, proof: subaccountProofCodec.encode(frozen.proveSubaccount(ann, 1)) };
   t.strictSame(verifyHoldings({ ...ann, certified, shard: 1 }, trust).value[0], { asset: ACME, free: GRAINS / 10 - 10, reserved: 10 });
   t.equal(verifyHoldings({ ...ann, certified }, trust).reason, "wrongSubaccount");
+});
+
+t.test("X134: once a shard has many holdings, new ones open their like on the hub, where they have a fee", async (t) => {
+  for (const revision of [0, 1]) {
+    const others = revision === 0 ? [] : [{ state: revisionState, parameters: { recordDeposit: 50n, recordsMax: 0 } }];
+    const world = openWorld({ limits: { freeHoldingsMax: 9 }, others, hasTwin: true });
+    const onHub = () => world.ledger.query("tableSizes").find(({ table }) => table === "holdings").count;
+    /** What the operation adds on the hub, and what it costs more than the same operation a second time. */
+    const effectOf = (operation) => {
+      const before = onHub();
+      const costs = [1, 2].map((id) => {
+        const money = world.ledger.query("feeBalance", account("ann"));
+        world.must(["ann", operation(id)]);
+        return money - world.ledger.query("feeBalance", account("ann"));
+      });
+      return [onHub() - before, costs[0] - costs[1]];
+    };
+    const paid = revision === 0 ? [0, 0n] : [1, 50n];
+    world.must(["ann", [2, 3, 4].map((subaccount) => market.openSubaccount({ subaccount }))]);
+    world.moveNow(1, 1);
+    t.same(
+      effectOf(() => send(0, 1, USD, 10_000, { toSubaccount: 2 })),
+      [0, 0n],
+      "the shard has few",
+    );
+    world.fund(1);
+    t.same(
+      effectOf(() => send(0, 1, USD, 10_000, { toSubaccount: 3 })),
+      paid,
+      "a transfer to the shard",
+    );
+    t.same(
+      effectOf((id) => buy(1, id, { subaccount: 3 })),
+      paid,
+      "an order opens the holding that it will be paid into",
+    );
+    t.same(
+      effectOf(() => send(1, 0, USD, 1, { toSubaccount: 4 })),
+      [1, paid[1]],
+      "a transfer to the hub",
+    );
+  }
 });

@@ -93,6 +93,10 @@ export class Hub implements Router, OtherShards {
     this.#appendSlot(shard, this.queues.append(shard, subaccount, this.#head), at);
   }
 
+  needsHubHoldings(shard: number): boolean {
+    return this.set.linkOf(shard).closed.holdings >= this.#state.limits.freeHoldingsMax && this.#state.changes.holdingFees;
+  }
+
   cancelEverywhere(subaccount: number, at: number): void {
     const funded = this.queues.fundedOf(subaccount);
     for (let shard = 1; funded >>> shard !== 0; shard++)

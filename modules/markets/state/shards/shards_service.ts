@@ -25,6 +25,8 @@ interface Parts {
   readonly hub: Hub;
   readonly sharding: Sharding;
   readonly declared: DeclaredModules;
+  /** X134. Returns a code. */
+  readonly payForHoldings: (used: number, envelope: Uint32Array) => number;
 }
 
 export function createShardsService(parts: Parts): ShardsService {
@@ -70,7 +72,7 @@ export function createShardsService(parts: Parts): ShardsService {
 }
 
 /** SH4: checks in the order of the codes. A source on another shard checks its own money. */
-function transfer({ state, hub, declared }: Parts, sender: Uint32Array, input: ShardTransfer): number {
+function transfer({ state, hub, declared, payForHoldings }: Parts, sender: Uint32Array, input: ShardTransfer): number {
   const { assets, subaccounts, holdings, agents, markets } = state;
   const { from, to, asset, grains } = input;
   if (grains === 0) return CODES.sizeZero;
@@ -101,6 +103,14 @@ function transfer({ state, hub, declared }: Parts, sender: Uint32Array, input: S
   const used = to === HUB ? holdings.records.count : hub.set.linkOf(to).closed.holdings;
   const needsRoom = to !== HUB || holdings.find(target, asset) === 0;
   if (needsRoom && used + (hub.queues.arriving[to] as number) >= state.limits.holdingsMax) return CODES.noRoom;
+  const { hasHoldingFees } = state;
+  if ((to === HUB ? hasHoldingFees : hub.needsHubHoldings(to)) && holdings.find(target, asset) === 0) {
+    const { count } = holdings.records;
+    if (count + (hub.queues.arriving[HUB] as number) >= state.limits.holdingsMax) return CODES.noRoom;
+    holdings.open(target, asset);
+    const unpaid = hasHoldingFees ? payForHoldings(count, envelope) : ok;
+    if (unpaid !== ok) return unpaid;
+  }
   hub.transfer(source, { from, to, subaccount: target, asset, grains });
   return ok;
 }
