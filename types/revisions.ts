@@ -82,6 +82,30 @@ export const CHANGES = {
     revision: 1,
     without: "On a chain with many assets or markets, about a hundred dollars fill the table of holdings, which stops new orders.",
   },
+  marginForEveryMove: {
+    revision: 1,
+    without: "Options that lose only between the scenarios of portfolio margin let two accounts take money from the fund in a small move.",
+  },
+  fillsKeepInitial: {
+    revision: 1,
+    without: "Closing an option can leave a perpetual with 6.25 % of margin in place of 10 %, at the fund's risk.",
+  },
+  oneOpenInterest: {
+    revision: 1,
+    without: "Worthless options can close all series of an underlying, and dated futures escape the rising initial rate.",
+  },
+  partialBackstops: {
+    revision: 1,
+    without: "A few lots of a series, or many small positions, hide an account from standing backstops.",
+  },
+  growingDiscount: {
+    revision: 1,
+    without: "The owner of a bankrupt account can buy its positions back from the fund at the whole discount, ahead of everybody else.",
+  },
+  liquidationTurns: {
+    revision: 1,
+    without: "Portfolios that stay below their margin can keep other accounts from being liquidated.",
+  },
 } as const satisfies Readonly<Record<string, Change>>;
 
 export type ChangeName = keyof typeof CHANGES;

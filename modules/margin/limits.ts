@@ -78,6 +78,11 @@ export const POSITION_UNITS_MIN = 10;
 /** X43, X44: the least forced order and the least share, and the least strength of a new offer. */
 export const SHARE_UNITS_MIN = 1_000;
 
+/** X153: how often a backstop's share is halved before it gives up. */
+export const HALVINGS_MAX = 3;
+/** X154: the turns, one a second, in which a fund's discount becomes whole. */
+export const DISCOUNT_TURNS = 5;
+
 /** X32. */
 export const IMPACT_UNITS = 10_000;
 export const INTEREST_PPM = 100;

@@ -40,6 +40,10 @@ export const SAMPLE_SECONDS_MAX = 5;
 export const MOVE_PPM_MIN = 150_000;
 export const FALL_PPM_MAX = 900_000;
 export const SOLD_PPM = 10_000;
+/** X150: the time value that a bought option is taken to lose. */
+export const DECAY_SECONDS = 3_600;
+/** X152: an option counts in the open interest for at least its notional divided by this. */
+export const OPTION_WEIGHT_DIVISOR = 8;
 /** X100. */
 export const SHARES_MAX = 2 ** 52;
 export const DAY_MS = 86_400_000;

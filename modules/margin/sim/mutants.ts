@@ -160,7 +160,7 @@ const BUGS: readonly Omit<Mutant, "class">[] = [
   {
     name: "forced-order-closes-all",
     rule: "X43",
-    file: "liquidation",
+    file: "valuation",
     find: "Math.ceil(lots / 5)",
     replace: "lots",
     what: "A forced order closes the whole position at once.",
@@ -169,8 +169,8 @@ const BUGS: readonly Omit<Mutant, "class">[] = [
     name: "forced-order-ignores-equity",
     rule: "X43",
     file: "liquidation",
-    find: "Math.min(discountOf(contract), Math.floor(spare / (lots * listing.tickValue)))",
-    replace: "Math.min(discountOf(contract), spare)",
+    find: "Math.min(discount, Math.floor(spare / (lots * listing.tickValue)))",
+    replace: "Math.min(discount, spare)",
     what: "The limit of a forced order may lie beyond what the equity bears.",
   },
   {

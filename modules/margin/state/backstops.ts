@@ -1,12 +1,24 @@
 /** X44: standing offers to take over accounts and to buy from funds, and the line in which a block asks them. */
 
-import { POSITION_WORK } from "../limits.ts";
+import { HALVINGS_MAX, POSITION_WORK, SHARE_UNITS_MIN } from "../limits.ts";
 import { mulDivFloor, PPM } from "./numbers.ts";
-import type { Account, Contract, Pool } from "./records.ts";
+import type { Account, Contract, Pool, Position } from "./records.ts";
 import { NO_LEGS } from "./series.ts";
 import type { Store } from "./store.ts";
-import { isPaused, lotsForSale, planFundSale, planTakeover, sellFromFund, takeOver } from "./takeovers.ts";
-import { freeMarginOf, initialPpmAt, isOpenToTakeover, needOf, valuationWorkOf } from "./valuation.ts";
+import { isPaused, lotsForSale, notionalOf, planFundSale, planTakeover, sellFromFund, type Takeover, takeOver } from "./takeovers.ts";
+import {
+  freeMarginOf,
+  initialPpmAt,
+  isLarge,
+  isOpenToTakeover,
+  maintenanceAfterForced,
+  needOf,
+  positionsMaintenanceOf,
+  valuationWorkOf,
+} from "./valuation.ts";
+
+/** A backstop was passed over, and stays in the line. */
+const PASSED = -1;
 
 export interface Offer {
   readonly account: Account;
@@ -40,10 +52,13 @@ export const strengthUnitsOf = ({ strength, account }: Omit<Offer, "grains">): n
 /** The backstops of one block. */
 export class Backstops {
   readonly #store: Store;
+  /** X153. */
+  readonly #isPartial: boolean;
   readonly #lines = new Map<Pool, Account[]>();
 
   constructor(store: Store) {
     this.#store = store;
+    this.#isPartial = store.context.changes.partialBackstops;
     store.context.work.charge(offersWorkOf(store));
     const offers = offersOf(store, ({ strength }) => strength).filter(({ strength }) => strength > 0);
     for (const [pool, own] of Map.groupBy(offers, ({ account }) => account.pool)) {
@@ -57,7 +72,11 @@ export class Backstops {
   relieveFund(contract: Contract): void {
     const store = this.#store;
     const isDue = (): boolean => lotsForSale(store, contract) > 0;
-    this.#ask(contract, isDue, (taker, grains) => {
+    this.#ask(contract.pool, isDue, (taker, grains) => {
+      // X98: an offer covers series only while its account has some.
+      if (contract.rules !== undefined && taker.rules === undefined) return PASSED;
+      if (this.#isPartial && fitting(store, taker, [store.fundOf(contract).positionIn(contract) as Position]).length === 0) return PASSED;
+      store.context.work.charge(2 * valuationWorkOf(taker));
       const covered = mulDivFloor(freeMarginOf(taker), PPM, contract.rules === undefined ? initialPpmAt(contract, contract.longs) : PPM);
       const sale = planFundSale(store, taker, contract, Math.floor(Math.min(grains, covered) / contract.notional));
       if (typeof sale === "string") return 0;
@@ -68,44 +87,83 @@ export class Backstops {
 
   relieveAccount(account: Account): void {
     const store = this.#store;
+    const { work } = store.context;
     const isDue = (): boolean => isOpenToTakeover(account);
-    this.#ask(account, isDue, (taker, grains) => {
-      let value = 0;
-      let need = 0;
-      for (const { contract, size } of account.positions) {
-        if (!contract.isActive) continue;
-        value += Math.abs(size) * contract.notional;
-        need += needOf(contract, Math.abs(size));
+    let relieving: readonly Contract[] | undefined;
+    this.#ask(account.pool, isDue, (taker, grains) => {
+      const isPlainOffer = account.rules !== undefined && taker.rules === undefined;
+      let positions = account.positions.filter(({ contract, size }) => size !== 0 && contract.isActive);
+      if (!this.#isPartial) return isPlainOffer ? PASSED : this.#takeShare({ taker, account }, grains, positions);
+      work.charge(2 * valuationWorkOf(account));
+      if (isPlainOffer) {
+        relieving ??= relievingPerpetualsOf(store, account);
+        positions = positions.filter(({ contract }) => relieving?.includes(contract));
       }
-      if (account.rules !== undefined) need = account.rules.initialOf(account, NO_LEGS, "withoutOrders");
-      const sharePpm = Math.min(shareOf(grains, value), shareOf(freeMarginOf(taker), need));
-      const takeover = planTakeover(store, { taker, account }, sharePpm);
-      if (typeof takeover === "string") return 0;
-      store.context.work.charge(2 * POSITION_WORK * takeover.legs.length);
-      takeOver(store, takeover);
-      return takeover.value;
+      positions = fitting(store, taker, positions);
+      if (positions.length === 0 || taker === account) return PASSED;
+      // X153: a large account can be built so that nobody takes it, and X155 bounds the work that it wastes.
+      return this.#takeShare({ taker, account }, grains, positions) || (isLarge(account) ? PASSED : 0);
     });
   }
 
-  /** `take` returns the value that the backstop took. One that takes nothing leaves the line, which bounds the work done in vain. */
-  #ask({ pool, rules }: Account | Contract, isDue: () => boolean, take: (taker: Account, grains: number) => number): void {
+  /** Returns the value that the backstop took of these positions. */
+  #takeShare(parties: Pick<Takeover, "taker" | "account">, grains: number, positions: readonly Position[]): number {
+    const store = this.#store;
+    const { work } = store.context;
+    const { taker, account } = parties;
+    work.charge(2 * valuationWorkOf(taker));
+    let need = 0;
+    for (const { contract, size } of positions) need += needOf(contract, Math.abs(size));
+    if (account.rules !== undefined && taker.rules !== undefined) need = account.rules.initialOf(account, NO_LEGS, "withoutOrders");
+    const sharePpm = Math.min(shareOf(grains, notionalOf(positions)), shareOf(freeMarginOf(taker), need));
+    for (let halvings = 0; halvings <= (this.#isPartial ? HALVINGS_MAX : 0); halvings++) {
+      if (this.#isPartial) work.charge(4 * (valuationWorkOf(account) - 1) + 2 * (valuationWorkOf(taker) - 1) + halvings);
+      const takeover = planTakeover(store, parties, sharePpm >>> halvings, positions);
+      if (takeover === "marginTooLow" || takeover === "notOpenToTakeover") continue;
+      if (typeof takeover === "string") return 0;
+      work.charge(2 * POSITION_WORK * takeover.legs.length);
+      takeOver(store, takeover);
+      return takeover.value;
+    }
+    return 0;
+  }
+
+  /** `take` returns the value that the backstop took, or PASSED. One that takes 0 leaves the line, which bounds the work done in vain. */
+  #ask(pool: Pool, isDue: () => boolean, take: (taker: Account, grains: number) => number): void {
     const store = this.#store;
     const line = this.#lines.get(pool) ?? [];
     for (let left = line.length; left > 0 && isDue(); left--) {
       const taker = line.shift() as Account;
-      // X98: an offer covers series only while its account has some.
-      if (rules !== undefined && taker.rules === undefined) {
-        line.push(taker);
-        continue;
-      }
       const grains = store.offers.get(taker.slot) ?? 0;
-      store.context.work.charge(2 * valuationWorkOf(taker));
       const value = take(taker, grains);
       if (value === 0) continue;
-      store.setOffer(taker, grains - value);
+      if (value !== PASSED) store.setOffer(taker, grains - value);
       line.push(taker);
     }
   }
+}
+
+/** X153: the perpetuals of a portfolio in which a forced order would lower its maintenance margin. */
+function relievingPerpetualsOf({ context }: Store, account: Account): Contract[] {
+  const perpetuals = account.positions.filter(({ contract, size }) => size !== 0 && contract.isActive && contract.rules === undefined);
+  context.work.charge((perpetuals.length + 1) * valuationWorkOf(account));
+  const maintenance = positionsMaintenanceOf(account);
+  return perpetuals.filter((position) => maintenanceAfterForced(position) < maintenance).map(({ contract }) => contract);
+}
+
+/** X153: those of these positions for which the taker has room, which goes to the largest. Small ones never get the second half of its
+ *  room, or dust could fill it. They keep their order. */
+function fitting(store: Store, taker: Account, positions: readonly Position[]): Position[] {
+  const sizeOf = (position: Position): number => notionalOf([position]);
+  let free = store.freePositionsOf(taker);
+  const places = free + taker.positions.length;
+  const added = positions.filter(({ contract }) => taker.positionIn(contract) === undefined);
+  const refused = new Set<Position>();
+  for (const position of added.sort((left, right) => sizeOf(right) - sizeOf(left))) {
+    if (2 * free > places || (free > 0 && sizeOf(position) >= SHARE_UNITS_MIN * taker.pool.unit)) free--;
+    else refused.add(position);
+  }
+  return positions.filter((position) => !refused.has(position));
 }
 
 const shareOf = (part: number, whole: number): number => (part >= whole ? PPM : mulDivFloor(part, PPM, whole));

@@ -22,6 +22,7 @@ export function changePosition(store: Store, account: Account, contract: Contrac
   position.size = after;
   contract.longs += Math.max(0, after) - Math.max(0, before);
   contract.shorts += Math.max(0, -after) - Math.max(0, -before);
+  if (contract.isShared) contract.recount();
   if (before === 0 || before * after > 0) return;
   for (const trigger of account.triggers) {
     if (trigger.isReduceOnly && trigger.market === contract.market) endTrigger(store, trigger, "positionClosed");

@@ -1,6 +1,7 @@
 /** Whether a trade in a contract market stands, and its booking with fees (X35, X37, X43, X50, X70, X91). */
 
 import { EVENT_TAKERS } from "../../../types/markets/market_event.ts";
+import type { Changes } from "../../../types/revisions.ts";
 import { CANCEL, ORDER_FLAGS, type Trade } from "../../markets/state/service.ts";
 import { addCash, changePosition } from "./bookings.ts";
 import { type Collateral, collateralValueOf, debtNeedOf, staleValueOf } from "./collateral.ts";
@@ -19,6 +20,7 @@ const AUCTION = 0;
 /** One side of a trade. Two of them are used again and again, so that a fill allocates nothing. */
 class Side {
   readonly isSell: boolean;
+  readonly changes: Changes;
   account: Account = undefined as never;
   flags = 0;
   hasPosition = false;
@@ -28,8 +30,9 @@ class Side {
   fee = 0;
   isAuction = false;
 
-  constructor(isSell: boolean) {
+  constructor(isSell: boolean, changes: Changes) {
     this.isSell = isSell;
+    this.changes = changes;
   }
 
   get isForced(): boolean {
@@ -63,11 +66,13 @@ export class Fills {
   readonly #store: Store;
   /** X132. */
   readonly #isWeighted: boolean;
-  readonly #buyer = new Side(false);
-  readonly #seller = new Side(true);
+  readonly #buyer: Side;
+  readonly #seller: Side;
 
   constructor(store: Store) {
     this.#store = store;
+    this.#buyer = new Side(false, store.context.changes);
+    this.#seller = new Side(true, store.context.changes);
     this.#isWeighted = store.context.changes.boundedTrading;
   }
 
@@ -200,7 +205,11 @@ function feeAt(side: Side, contract: Contract, size: number, price: number, take
 function stands(side: Side, contract: Contract, size: number, price: number, longs: number): boolean {
   const { account, held } = side;
   let equity = side.equityAfter(contract, size, price) - side.fee;
-  if (account.collateral !== undefined && !side.isForced && !closesNearMark(side, contract, size, price)) {
+  if (
+    account.collateral !== undefined &&
+    !side.isForced &&
+    (!closesNearMark(side, contract, size, price) || removesHedge(side, contract, size))
+  ) {
     equity = equityBesideDebt(side, account.collateral, equity);
     if (equity < 0) return false;
   }
@@ -218,12 +227,23 @@ function stands(side: Side, contract: Contract, size: number, price: number, lon
   }
   if (equity >= initial) return true;
   if (size > side.reducible || equity < 0) return false;
+  // X151
+  const initialBefore = initial - needOf(contract, Math.abs(after), longs) + needOf(contract, Math.abs(held));
+  if (side.changes.fillsKeepInitial && isProductBelow(equity, initialBefore, side.equity, initial)) return false;
   const maintenance = maintenanceOf(account);
   return !isProductBelow(equity, maintenance, side.equity, maintenance - keepOf(contract, held) + keepOf(contract, after));
 }
 
 const closesNearMark = (side: Side, contract: Contract, size: number, price: number): boolean =>
   size <= side.reducible && (side.isSell ? contract.price.mark - price : price - contract.price.mark) <= discountOf(contract);
+
+/** X151: such a fill must not use the margin of a debt for the positions that stay. */
+function removesHedge({ account, changes, isSell }: Side, contract: Contract, size: number): boolean {
+  const { rules } = account;
+  if (rules === undefined || !changes.fillsKeepInitial) return false;
+  const legs = [{ contract, lots: isSell ? -size : size }];
+  return rules.initialOf(account, legs, "withoutOrders") > rules.initialOf(account, NO_LEGS, "withoutOrders");
+}
 
 /** X109, X110: what is left of `equity`, that after a fill, for the margin of positions. -1 if the pool does not lend what the fill needs. */
 function equityBesideDebt(side: Side, collateral: Collateral, equity: number): number {

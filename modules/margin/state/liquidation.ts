@@ -2,7 +2,7 @@
  *  the forced orders when their markets trade. */
 
 import { ORDER_FLAGS, type SendOrder } from "../../markets/state/service.ts";
-import { FORCED_WORK, SHARE_UNITS_MIN } from "../limits.ts";
+import { FORCED_WORK } from "../limits.ts";
 import { Backstops } from "./backstops.ts";
 import { emitLiquidating } from "./events.ts";
 import { topUpLate } from "./losses.ts";
@@ -10,11 +10,15 @@ import { smallest } from "./numbers.ts";
 import { type Account, type Contract, MODE } from "./records.ts";
 import { SLOTS } from "./slot_set.ts";
 import type { Store } from "./store.ts";
+import { ageFund, fundDiscountOf } from "./takeovers.ts";
 import {
   discountOf,
   equityOf,
+  forcedSizeOf,
   hasActiveLots,
+  isLarge,
   keepOf,
+  maintenanceAfterForced,
   maintenanceOf,
   positionsMaintenanceOf,
   rankOf,
@@ -42,13 +46,15 @@ export function chooseForced(store: Store): ForcedQueues {
   };
   for (const contract of store.contracts) {
     const fund = store.fundOf(contract);
-    if (fund.forcedSecond === second || !hasActiveLots(fund)) continue;
+    const hasTurn = fund.forcedSecond !== second && hasActiveLots(fund);
+    ageFund(store, fund, { hasTurn });
+    if (!hasTurn) continue;
     for (const { contract: held } of fund.positions.filter(({ size, contract: { isActive } }) => size !== 0 && isActive)) {
       choose(fund).relieveFund(held);
       enqueue(held, fund);
     }
   }
-  for (const account of lowestOf(store, store.limits.forcedMax, (slot) => store.watch.forcedSecondAt(slot) !== second).accounts) {
+  for (const account of inTurn(store, second)) {
     // X131: the others keep their turn in this second.
     if (!work.canStep) break;
     work.charge(FORCED_WORK + (account.rules === undefined ? 0 : account.positions.length * valuationWorkOf(account)));
@@ -59,6 +65,31 @@ export function chooseForced(store: Store): ForcedQueues {
     if (contract !== undefined) enqueue(contract, account);
   }
   return queues;
+}
+
+/** The accounts that get a turn in this block, as far as its work goes. X155: large ones have half of the work first, the one that has waited
+ *  longest ahead, and then what the others leave. */
+function* inTurn(store: Store, second: number): Generator<Account> {
+  const { watch, limits, accounts } = store;
+  const { work, changes } = store.context;
+  const isWaiting = (slot: number): boolean => watch.forcedSecondAt(slot) !== second;
+  if (!changes.liquidationTurns) return yield* lowestOf(store, limits.forcedMax, isWaiting).accounts;
+  const large: Account[] = [];
+  const { accounts: small } = lowestOf(store, limits.forcedMax, (slot) => {
+    if (!isWaiting(slot)) return false;
+    const account = accounts[slot] as Account;
+    if (!isLarge(account)) return true;
+    if (watch.hasActiveLots(slot)) large.push(account);
+    return false;
+  });
+  const rankAt = ({ slot }: Account): number => rankOf(watch.equityAt(slot), watch.maintenanceAt(slot));
+  large.sort((left, right) => left.forcedSecond - right.forcedSecond || rankAt(left) - rankAt(right) || left.slot - right.slot);
+  large.splice(limits.forcedMax);
+  const half = Math.floor(work.left / 2);
+  let served = 0;
+  while (served < large.length && work.left >= half) yield large[served++] as Account;
+  yield* small;
+  yield* large.slice(served);
 }
 
 /** Of the accounts below maintenance margin that have lots in an active contract and that `isMeant` accepts: how many there are, and the
@@ -85,22 +116,20 @@ export function sendForced(store: Store, contract: Contract, slot: number, send:
   const lots = Math.abs(held);
   const size = forcedSizeOf(contract, lots);
   const spare = Math.max(0, equityOf(account) - (isFund ? contract.perpetual.floor : 0));
-  const limit = price.mark - Math.sign(held) * Math.min(discountOf(contract), Math.floor(spare / (lots * listing.tickValue)));
+  const discount = isFund ? fundDiscountOf(store, contract) : discountOf(contract);
+  const limit = price.mark - Math.sign(held) * Math.min(discount, Math.floor(spare / (lots * listing.tickValue)));
   emitLiquidating(store, account, { market, lots: -Math.sign(held) * size, limit });
   send(slot, ORDER_FLAGS.reduceOnly | (held > 0 ? ORDER_FLAGS.sell : 0), limit, size, market);
 }
-
-const forcedSizeOf = ({ pool, notional }: Contract, lots: number): number =>
-  Math.min(lots, Math.max(Math.ceil(lots / 5), Math.ceil((SHARE_UNITS_MIN * pool.unit) / notional)));
 
 /** X98: the active perpetual or future whose forced order lowers the portfolio's maintenance margin the most, if any does. */
 function mostRelievingOf(account: Account): Contract | undefined {
   let chosen: Contract | undefined;
   let least = positionsMaintenanceOf(account);
-  for (const { contract, size } of account.positions) {
+  for (const position of account.positions) {
+    const { contract, size } = position;
     if (size === 0 || !contract.isActive || contract.isOption) continue;
-    const lots = -Math.sign(size) * forcedSizeOf(contract, Math.abs(size));
-    const maintenance = account.rules?.maintenanceOf(account, [{ contract, lots }], "price") ?? least;
+    const maintenance = maintenanceAfterForced(position);
     if (maintenance >= least) continue;
     least = maintenance;
     chosen = contract;

@@ -100,6 +100,10 @@ export class Contract implements Row {
   rules: SeriesRules | undefined = undefined;
   perpetual: Contract = this;
   isOption = false;
+  /** X152: a series that counts in the open interest of its perpetual, its part of that in grains, and in a perpetual the sum of the parts. */
+  isShared = false;
+  counted = 0;
+  seriesValue = 0;
   listing: Listing;
   entry = 0;
   isPending = false;
@@ -137,6 +141,19 @@ export class Contract implements Row {
   /** What one lot counts for in caps, shares and offers. */
   get notional(): number {
     return this.price.lotValue;
+  }
+
+  /** X152: what one lot counts for in the open interest of its underlying. */
+  get weight(): number {
+    return this.price.lotValue;
+  }
+
+  /** Call when the `longs` or the price of a series have changed. */
+  recount(longs = this.longs): void {
+    if (!this.isShared) return;
+    const value = longs * this.weight;
+    this.perpetual.seriesValue += value - this.counted;
+    this.counted = value;
   }
 
   /** X36. */

@@ -29,6 +29,7 @@ export class SeriesList {
     const series = this.rules?.read(market, known);
     if (series === known) return;
     if (series === undefined) {
+      known?.recount(0);
       this.#byMarket.delete(market);
       this.all = this.all.filter((other) => other !== known);
     } else {

@@ -2,13 +2,13 @@
  *  Each has a plan, which only reads, so that urgent admission and the operation decide alike (FE7). */
 
 import { WHOLE_SHARE_PPM } from "../../../types/margin/contracts.ts";
-import { SHARE_UNITS_MIN } from "../limits.ts";
+import { DISCOUNT_TURNS, SHARE_UNITS_MIN } from "../limits.ts";
 import { addCash, changePosition } from "./bookings.ts";
 import { debtNeedOf } from "./collateral.ts";
 import type { MarginError } from "./context.ts";
 import { emitClosed } from "./events.ts";
 import { mulDivFloor, PPM } from "./numbers.ts";
-import type { Account, Contract, Leg } from "./records.ts";
+import type { Account, Contract, Leg, Position } from "./records.ts";
 import type { Store } from "./store.ts";
 import {
   debtOf,
@@ -40,11 +40,12 @@ export interface FundSale extends Leg {
   readonly value: number;
 }
 
-/** Call `Store.noteActivity` first. */
+/** Call `Store.noteActivity` first. X153: a backstop may take a share of only some `positions`. */
 export function planTakeover(
   store: Store,
   { taker, account }: Pick<Takeover, "taker" | "account">,
   sharePpm: number,
+  positions: readonly Position[] = account.positions,
 ): Takeover | MarginError {
   if (taker === account) return "sameSubaccount";
   if (taker.pool !== account.pool) return "wrongAsset";
@@ -52,7 +53,7 @@ export function planTakeover(
   const legs: Leg[] = [];
   let value = 0;
   let relief = 0;
-  for (const { contract, size } of account.positions) {
+  for (const { contract, size } of positions) {
     const lots = contract.isActive ? Math.sign(size) * mulDivFloor(Math.abs(size), sharePpm, PPM) : 0;
     if (lots === 0) continue;
     legs.push({ contract, lots });
@@ -87,11 +88,36 @@ export function takeOver(store: Store, { taker, account, legs, value, equity }: 
   store.context.emit.takenOver({ ...store.keyOf(account), taker: owner, takerSubaccount: subaccount, value, equity });
 }
 
+/** Of these positions, as caps and offers count it. */
+export function notionalOf(positions: readonly Position[]): number {
+  let value = 0;
+  for (const { contract, size } of positions) value += Math.abs(size) * contract.notional;
+  return value;
+}
+
+/** X154: a fund has no top-ups, so its `topUpLimit` holds how much of its notional has been on offer for long enough. */
+export function ageFund(store: Store, fund: Account, { hasTurn }: { readonly hasTurn: boolean }): void {
+  if (!store.context.changes.growingDiscount || (!hasTurn && fund.topUpLimit === 0)) return;
+  const value = notionalOf(fund.positions);
+  const aged = Math.min(value, fund.topUpLimit + (hasTurn ? Math.ceil(value / DISCOUNT_TURNS) : 0));
+  if (aged === fund.topUpLimit) return;
+  store.editAccount(fund);
+  fund.topUpLimit = aged;
+}
+
+/** X45, X154: in ticks. */
+export function fundDiscountOf(store: Store, contract: Contract): number {
+  if (!store.context.changes.growingDiscount) return discountOf(contract);
+  const { positions, topUpLimit: aged } = store.fundOf(contract);
+  const value = notionalOf(positions);
+  return aged >= value ? discountOf(contract) : mulDivFloor(discountOf(contract), aged, value);
+}
+
 /** X45: the lots that a fund can sell at its discount. */
 export function lotsForSale(store: Store, contract: Contract): number {
   const fund = store.fundOf(contract);
   const lots = Math.abs(fund.positionIn(contract)?.size ?? 0);
-  const lotDiscount = discountOf(contract) * contract.listing.tickValue;
+  const lotDiscount = fundDiscountOf(store, contract) * contract.listing.tickValue;
   return lotDiscount === 0 ? lots : Math.min(lots, Math.floor(Math.max(0, equityOf(fund) - contract.perpetual.floor) / lotDiscount));
 }
 
@@ -99,7 +125,7 @@ export function planFundSale(store: Store, taker: Account, contract: Contract, s
   const size = Math.min(sizeMax, lotsForSale(store, contract));
   if (size === 0) return "fundCannotSell";
   const sign = Math.sign(store.fundOf(contract).positionIn(contract)?.size ?? 0);
-  const discount = discountOf(contract);
+  const discount = fundDiscountOf(store, contract);
   const { mark } = contract.price;
   const sale = { taker, contract, lots: sign * size, price: mark - sign * discount, value: size * contract.notional };
   return whyNotTaken(store, taker, [sale], size * discount * contract.listing.tickValue) ?? sale;

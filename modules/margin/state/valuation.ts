@@ -1,6 +1,6 @@
 /** What positions are worth and what margin they need (X30, X35 to X37). Nothing here changes anything. */
 
-import { CAPS_MAX, LOTS_MAX, POSITION_UNITS_MIN } from "../limits.ts";
+import { CAPS_MAX, LOTS_MAX, POSITION_UNITS_MIN, SHARE_UNITS_MIN } from "../limits.ts";
 import { collateralValueOf, debtKeepOf, debtNeedOf, staleValueOf, suspendedValueOf } from "./collateral.ts";
 import { fractionCeil, mulDivFloor, PPM, rateCeil } from "./numbers.ts";
 import type { Account, Contract, Position, Price, Trigger } from "./records.ts";
@@ -48,10 +48,17 @@ export function grossValueOf({ positions }: Account): number {
   return value;
 }
 
+/** X37, X152: in grains, the open interest that gives a contract its rate, if its own were `longs`. */
+export function openValueOf(contract: Contract, longs: number): number {
+  if (!contract.isShared) return longs * contract.price.lotValue + contract.seriesValue;
+  const { perpetual } = contract;
+  return perpetual.longs * perpetual.price.lotValue + perpetual.seriesValue + (longs - contract.longs) * contract.weight;
+}
+
 /** X37: the initial rate at an open interest of `longs`. */
-export function initialPpmAt({ listing, price, pool }: Contract, longs: number): number {
-  const { initialPpm, capUnits } = listing;
-  const units = Math.ceil((longs * price.lotValue) / pool.unit);
+export function initialPpmAt(contract: Contract, longs: number): number {
+  const { initialPpm, capUnits } = contract.listing;
+  const units = Math.ceil(openValueOf(contract, longs) / contract.pool.unit);
   if (2 * units <= capUnits) return initialPpm;
   return units >= capUnits ? PPM : initialPpm + Math.ceil(((PPM - initialPpm) * (2 * units - capUnits)) / capUnits);
 }
@@ -60,16 +67,20 @@ export function initialPpmAt({ listing, price, pool }: Contract, longs: number):
 export function capLotsOf(contract: Contract): number {
   const { listing, price, pool, rules } = contract;
   if (rules !== undefined) return rules.capLotsOf(contract);
-  return price.mark === 0 ? 0 : Math.min(LOTS_MAX, Math.floor((listing.capUnits * pool.unit) / price.lotValue));
+  const room = Math.max(0, listing.capUnits * pool.unit - contract.seriesValue);
+  return price.mark === 0 ? 0 : Math.min(LOTS_MAX, Math.floor(room / price.lotValue));
 }
 
 /** X90: the largest position that orders may lead to. */
 export const lotsMaxOf = ({ notional }: Contract): number => Math.min(LOTS_MAX, Math.floor(CAPS_MAX / notional));
 
 /** X36: the initial margin of so many lots. */
-export function needOf(contract: Contract, lots: number, longs = contract.longs): number {
+export const needOf = (contract: Contract, lots: number, longs = contract.longs): number =>
+  needAt(contract, lots, initialPpmAt(contract, longs));
+
+export function needAt(contract: Contract, lots: number, ratePpm: number): number {
   if (lots === 0) return 0;
-  return Math.max(POSITION_UNITS_MIN * contract.pool.unit, rateCeil(lots * contract.price.lotValue, initialPpmAt(contract, longs)));
+  return Math.max(POSITION_UNITS_MIN * contract.pool.unit, rateCeil(lots * contract.price.lotValue, ratePpm));
 }
 
 /** X36: the maintenance margin of a position of this size. */
@@ -118,6 +129,19 @@ export const reducibleOf = (size: number, isSell: boolean): number => Math.max(0
 export function discountOf({ price, maintenancePpm, isOption, forward }: Contract): number {
   return Math.floor(isOption ? Math.min(price.mark / 4, forward / 400) : (price.mark * maintenancePpm) / (2 * PPM));
 }
+
+/** X43: the lots of a forced order for a position of so many. */
+export const forcedSizeOf = ({ pool, notional }: Contract, lots: number): number =>
+  Math.min(lots, Math.max(Math.ceil(lots / 5), Math.ceil((SHARE_UNITS_MIN * pool.unit) / notional)));
+
+/** X98: the maintenance margin of an account with series after a forced order has filled in this position. */
+export function maintenanceAfterForced({ account, contract, size }: Position): number {
+  const lots = -Math.sign(size) * forcedSizeOf(contract, Math.abs(size));
+  return account.rules?.maintenanceOf(account, [{ contract, lots }], "price") ?? 0;
+}
+
+/** X155: valuing it takes several times the work of an ordinary account. */
+export const isLarge = (account: Account): boolean => account.rules !== undefined || valuationWorkOf(account) > 1;
 
 /** X54: the initial rate, which for an option is a share of its forward. */
 export function bandPpmOf({ price, listing, isOption, forward }: Contract): number {

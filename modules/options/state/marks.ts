@@ -38,6 +38,7 @@ export function planMoves(parts: Parts, perpetuals: readonly NewPrice[]): Return
       for (const { contract, price } of moves) {
         parts.store.editContract(contract);
         contract.price = price;
+        contract.recount();
       }
       for (const { expiry, record } of allowed) putExpiry(parts, expiry, record);
     },

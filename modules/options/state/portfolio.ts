@@ -1,10 +1,12 @@
 /** X40: the margin of an account with series, and the orders and fills that it allows (X97). Nothing here changes anything. */
 
+import type { Changes } from "../../../types/revisions.ts";
 import type { Account, Contract, Fill, Leg, Order, Price } from "../../margin/state/service.ts";
 import * as margin from "../../margin/state/service.ts";
 import { SOLD_PPM } from "../limits.ts";
+import { addLinear, addOption, CURVE_LENGTH, peakLossOf } from "./curve.ts";
 import { lotLossesOf, SCENARIOS, worstLossOf } from "./scenarios.ts";
-import type { SeriesPrice } from "./series.ts";
+import type { Series, SeriesPrice } from "./series.ts";
 
 const { NO_LEGS, STATUS } = margin;
 
@@ -19,6 +21,7 @@ interface Held {
 }
 
 const sums = new Float64Array(SCENARIOS);
+const curve = new Float64Array(CURVE_LENGTH);
 
 export function maintenanceOf(account: Account, legs: readonly Leg[], prices: Prices): number {
   const positions = heldAfter(account, legs);
@@ -34,15 +37,16 @@ export function maintenanceOf(account: Account, legs: readonly Leg[], prices: Pr
 export function initialOf(account: Account, legs: readonly Leg[], orders: "withOrders" | "withoutOrders"): number {
   const positions = heldAfter(account, legs);
   const underlyings = underlyingsOf(positions);
+  const traded = legs.find(({ longs }) => longs !== undefined);
   let initial = 0;
   for (const perpetual of underlyings) initial += initialFor(portfolioMarginOf(positions, perpetual, "price"));
   for (const position of positions) {
     const { contract, size } = position;
     if (isFixed(contract)) continue;
-    const longs = legs.find((leg) => leg.contract === contract)?.longs ?? contract.longs;
+    const ratePpm = ratePpmAfter(contract, traded);
     const { buys, sells } = orders === "withOrders" ? position : { buys: 0, sells: 0 };
-    if (isAlone(contract, underlyings)) initial += margin.needOf(contract, Math.max(size + buys, sells - size), longs);
-    else initial += surchargeOf(contract, Math.abs(size), longs) + orderMarginOf({ contract, size, buys, sells });
+    if (isAlone(contract, underlyings)) initial += margin.needAt(contract, Math.max(size + buys, sells - size), ratePpm);
+    else initial += surchargeOf(contract, size, ratePpm) + orderMarginOf({ contract, size, buys, sells });
   }
   return initial;
 }
@@ -58,12 +62,16 @@ export function coveredLots(account: Account, contract: Contract, { isSell, size
   return Math.max(0, Math.min(size, margin.reducibleOf(held, isSell) + adding - (isSell ? sells : buys)));
 }
 
-export function stands(fill: Fill): boolean {
+export function stands(fill: Fill, changes: Changes): boolean {
   const { account, contract, lots, equity, equityAfter, isForced } = fill;
   if (equityAfter < 0) return false;
   if (isForced && isAlone(contract, underlyingsOf(account.positions))) return true;
-  if (!isForced && equityAfter >= initialOf(account, [fill], "withoutOrders")) return true;
+  const initial = isForced ? Number.POSITIVE_INFINITY : initialOf(account, [fill], "withoutOrders");
+  if (equityAfter >= initial) return true;
   if (Math.abs(lots) > margin.reducibleOf(account.positionIn(contract)?.size ?? 0, lots < 0)) return false;
+  // X151
+  const isChecked = changes.fillsKeepInitial && !isForced;
+  if (isChecked && margin.isProductBelow(equityAfter, initialOf(account, NO_LEGS, "withoutOrders"), equity, initial)) return false;
   const [before, after] = [maintenanceOf(account, NO_LEGS, "price"), maintenanceOf(account, [fill], "price")];
   // Without equity h is 0 and cannot fall, so the margin must not rise either.
   return after <= before && !margin.isProductBelow(equityAfter, before, equity, after);
@@ -107,14 +115,19 @@ function underlyingsOf(positions: readonly Held[]): Contract[] {
 const counts = ({ contract, size }: Held, perpetual: Contract): boolean =>
   contract.perpetual === perpetual && size !== 0 && !isFixed(contract);
 
-/** The result holds until the next call. */
-function sumLosses(positions: readonly Held[], perpetual: Contract, prices: Prices): Float64Array {
+/** The result, and `curve` if that is given, hold until the next call. */
+function sumLosses(positions: readonly Held[], perpetual: Contract, prices: Prices, curve?: Float64Array): Float64Array {
   sums.fill(0);
+  curve?.fill(0);
   for (const position of positions) {
     if (!counts(position, perpetual)) continue;
     const { contract, size } = position;
-    const losses = lotLossesOf(contract, priceOf(contract, prices));
+    const price = priceOf(contract, prices);
+    const losses = lotLossesOf(contract, price);
     for (let at = 0; at < SCENARIOS; at++) sums[at] = (sums[at] as number) + size * (losses[at] as number);
+    if (curve === undefined) continue;
+    if (contract.isOption) addOption(curve, size, contract as Series, price as SeriesPrice);
+    else addLinear(curve, size, losses);
   }
   return sums;
 }
@@ -123,33 +136,47 @@ function portfolioMarginOf(positions: readonly Held[], perpetual: Contract, pric
   const least = (margin.POSITION_UNITS_MIN / 2) * perpetual.pool.unit;
   let additions = 0;
   let bought = 0;
+  // X150: without a bought option the loss is convex, so a scenario has its maximum.
+  let hasCurve = false;
   for (const position of positions) {
     const { contract, size } = position;
     if (!counts(position, perpetual)) continue;
     const price = priceOf(contract, prices);
     if (contract.isOption && size > 0) bought += leastLossOf(contract, size, price);
     else additions += Math.max(least, additionOf(contract, size, price));
+    hasCurve ||= contract.isOption && size > 0 && (contract as Series).changes.marginForEveryMove;
   }
-  return Math.max(bought, worstLossOf(sumLosses(positions, perpetual, prices), 1)) + additions;
+  const sampled = worstLossOf(sumLosses(positions, perpetual, prices, hasCurve ? curve : undefined), 1);
+  return Math.max(bought, sampled, hasCurve ? peakLossOf(curve) : 0) + additions;
 }
 
 /** Bought options can hedge each other in every scenario, and still lose their time value or cost the fund its discount (X99). */
 function leastLossOf(contract: Contract, size: number, price: Price): number {
-  return contract.isOption && size > 0 ? Math.min(size * price.lotValue, additionOf(contract, -size, price)) : 0;
+  if (!contract.isOption || size <= 0) return 0;
+  return Math.min(size * price.lotValue, margin.rateCeil(size * (price as SeriesPrice).forward * contract.listing.tickValue, SOLD_PPM));
 }
 
 const priceOf = (contract: Contract, prices: Prices): Price => (prices === "price" ? contract.price : contract.watched);
 
-/** For what the scenarios miss: 1 % of the forward of sold options, and m/2 of futures and perpetuals. */
+/** For what the scenarios miss: 1 % of the forward of sold options, and m/2 of futures and perpetuals. X152: of the strike if that is more. */
 function additionOf(contract: Contract, size: number, price: Price): number {
   if (!contract.isOption) return margin.rateCeil(Math.abs(size) * price.lotValue, contract.maintenancePpm >>> 1);
-  return margin.rateCeil(Math.max(0, -size) * (price as SeriesPrice).forward * contract.listing.tickValue, SOLD_PPM);
+  const ticks = Math.max((price as SeriesPrice).forward, contract.isShared ? (contract as Series).strike : 0);
+  return margin.rateCeil(Math.max(0, -size) * ticks * contract.listing.tickValue, SOLD_PPM);
 }
 
-/** X37: the rise of the initial rate holds in a portfolio too. */
-function surchargeOf(contract: Contract, lots: number, longs: number): number {
-  if (contract.isOption) return 0;
-  return margin.rateCeil(lots * contract.price.lotValue, margin.initialPpmAt(contract, longs) - contract.listing.initialPpm);
+/** X37, X152: the initial rate of a contract once `traded` has changed the open interest. */
+function ratePpmAfter(contract: Contract, traded: Leg | undefined): number {
+  const isAffected =
+    traded?.contract === contract || (traded?.contract.perpetual === contract.perpetual && (contract.isShared || traded.contract.isShared));
+  return isAffected ? margin.initialPpmAt(traded.contract, traded.longs as number) : margin.initialPpmAt(contract, contract.longs);
+}
+
+/** X37, X152: the rise of the initial rate holds in a portfolio too. A bought option pays it on no more than its mark. */
+function surchargeOf(contract: Contract, size: number, ratePpm: number): number {
+  const risePpm = ratePpm - contract.listing.initialPpm;
+  if (risePpm === 0 || (contract.isOption && !contract.isShared)) return 0;
+  return margin.rateCeil(Math.abs(size) * (size > 0 ? Math.min(contract.weight, contract.price.lotValue) : contract.weight), risePpm);
 }
 
 /** The initial margin of one lot without any hedge. */
@@ -158,7 +185,7 @@ function lotMarginOf(contract: Contract, isSell: boolean): number {
   const { price } = contract;
   const loss = Math.max(leastLossOf(contract, sign, price), worstLossOf(lotLossesOf(contract, price), sign));
   const maintenance = loss + additionOf(contract, sign, price);
-  return Math.max(1, initialFor(maintenance) + surchargeOf(contract, 1, contract.longs));
+  return Math.max(1, initialFor(maintenance) + surchargeOf(contract, sign, margin.initialPpmAt(contract, contract.longs)));
 }
 
 /** Of the open buys or the open sells, without the lots that would only close the position. */

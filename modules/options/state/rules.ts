@@ -4,7 +4,7 @@
 import type { WordTable } from "../../../ledger/modules/interface.ts";
 import { MARKET_CODES } from "../../../types/markets/codes.ts";
 import { PORTFOLIO_UNITS_MIN } from "../../../types/options/series.ts";
-import { type Account, type Contract, equityOf, LOTS_MAX, type SeriesRules, STATUS } from "../../margin/state/service.ts";
+import { type Account, type Contract, equityOf, LOTS_MAX, openValueOf, type SeriesRules, STATUS } from "../../margin/state/service.ts";
 import { NOTIONAL_MAX } from "../limits.ts";
 import type { Parts } from "./context.ts";
 import { displacePoor } from "./displacement.ts";
@@ -34,7 +34,7 @@ export function createRules(parts: Parts): SeriesRules {
     refusalOf: (account, series, flags, price) => refusalOf(parts, account, series as Series, { flags, price }),
     coveredLots: (account, contract, order) =>
       account.isVault ? vaultLots(account, contract as Series, order) : portfolio.coveredLots(account, contract, order),
-    stands: (fill) => (fill.account.isVault ? vaultStands(fill) : portfolio.stands(fill)),
+    stands: (fill) => (fill.account.isVault ? vaultStands(fill) : portfolio.stands(fill, parts.context.changes)),
     capLotsOf: (series) => capLotsOf(parts, series),
   };
   return rules;
@@ -61,7 +61,8 @@ function reserveOf({ positions, pool }: Account): number {
   return Math.max(value, PORTFOLIO_UNITS_MIN * pool.unit);
 }
 
-function capLotsOf({ store }: Parts, { perpetual, pool, listing, longs, notional }: Contract): number {
+function capLotsOf({ store }: Parts, series: Contract): number {
+  const { perpetual, pool, listing, longs, notional } = series;
   let ownRoom = listing.capUnits * pool.unit;
   let assetRoom = NOTIONAL_MAX;
   for (const other of store.series.all) {
@@ -70,7 +71,9 @@ function capLotsOf({ store }: Parts, { perpetual, pool, listing, longs, notional
     assetRoom -= used;
     if (other.perpetual === perpetual) ownRoom -= used;
   }
-  return Math.min(LOTS_MAX, longs + Math.max(0, Math.floor(Math.min(ownRoom, assetRoom) / notional)));
+  // X152
+  const ownLots = series.isShared ? (listing.capUnits * pool.unit - openValueOf(series, longs)) / series.weight : ownRoom / notional;
+  return Math.min(LOTS_MAX, longs + Math.max(0, Math.floor(Math.min(ownLots, assetRoom / notional))));
 }
 
 /** Of an ordered table whose key is one word. */

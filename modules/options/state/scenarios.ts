@@ -45,11 +45,11 @@ function optionLossesOf({ kind, strike, listing }: Series, price: SeriesPrice, m
     const value = priceAt(kind === "call" ? 1 : -1, forward, strike, ln(forward / strike), deviation * (FACTORS[at] as number));
     losses[at] = (price.mark - Math.floor(value + 0.5)) * listing.tickValue;
   }
-  price.scenarios = { movePpm, losses };
+  price.scenarios = { movePpm, losses, bought: undefined, sold: undefined };
   return losses;
 }
 
-function moved(ticks: number, movePpm: number, scenario: number): number {
+export function moved(ticks: number, movePpm: number, scenario: number): number {
   const halves = Math.max(-2 * FALL_PPM_MAX, (HALVES[scenario] as number) * movePpm);
   return Math.max(1, Math.floor((ticks * (2 * PPM + halves)) / (2 * PPM)));
 }

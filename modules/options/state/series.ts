@@ -4,13 +4,23 @@ import type { ValuesOf } from "../../../ledger/modules/interface.ts";
 import { price as blackPrice } from "../../../types/options/black.ts";
 import { decodeWords, EXPIRIES_MAX } from "../../../types/options/series.ts";
 import { volatilityPpmAt, yearsUntil } from "../../../types/options/surface.ts";
+import type { Changes } from "../../../types/revisions.ts";
 import { Contract, PPM, type Price, type SeriesRules, STATUS, wordsOf } from "../../margin/state/service.ts";
 import { options } from "../api.ts";
+import { OPTION_WEIGHT_DIVISOR } from "../limits.ts";
 import type { ExpiryKey, ExpiryRecord, Parts } from "./context.ts";
 
 const WORD = wordsOf(options.tables.series.value);
 
 type Terms = Pick<ValuesOf<typeof options.tables.series.value>, "expiryMs" | "kind" | "strike">;
+
+/** What one lot of an option loses with this move: in each scenario, and on the curve of X150 once that is needed. */
+export interface Scenarios {
+  readonly movePpm: number;
+  readonly losses: Float64Array;
+  bought: readonly number[] | undefined;
+  sold: readonly number[] | undefined;
+}
 
 /** A mark with what it was computed from. */
 export interface SeriesPrice extends Price {
@@ -19,7 +29,7 @@ export interface SeriesPrice extends Price {
   readonly years: number;
   readonly movingPpm: number;
   /** X40: what one lot loses in each scenario with this move. Computed when it is first needed. */
-  scenarios: { readonly movePpm: number; readonly losses: Float64Array } | undefined;
+  scenarios: Scenarios | undefined;
 }
 
 /** What the marks of one expiry are computed from. */
@@ -44,11 +54,14 @@ export class Series extends Contract {
   readonly expiryMs: number;
   readonly kind: Terms["kind"];
   readonly strike: number;
+  readonly changes: Changes;
 
-  constructor(market: number, { perpetual, rules }: { readonly perpetual: Contract; readonly rules: SeriesRules }, terms: Terms) {
+  constructor(market: number, { perpetual, rules, changes }: Pick<Series, "perpetual" | "rules" | "changes">, terms: Terms) {
     super({ market, pool: perpetual.pool, fundSlot: perpetual.fundSlot, listing: perpetual.listing });
     this.perpetual = perpetual;
     this.rules = rules;
+    this.changes = changes;
+    this.isShared = changes.oneOpenInterest;
     this.isOption = terms.kind !== "future";
     this.expiryMs = terms.expiryMs;
     this.kind = terms.kind;
@@ -61,6 +74,12 @@ export class Series extends Contract {
 
   override get notional(): number {
     return this.notionalAt(this.price.forward);
+  }
+
+  override get weight(): number {
+    const { lotValue, forward } = this.price;
+    if (!this.isOption) return lotValue;
+    return Math.max(Math.ceil(this.notional / OPTION_WEIGHT_DIVISOR), Math.min(lotValue, forward * this.listing.tickValue));
   }
 
   /** X96: no mark exceeds the greater of forward and strike. */
@@ -136,10 +155,10 @@ export function expiriesOf(parts: Parts): Expiry[] {
 
 export function readSeries(parts: Parts, rules: SeriesRules, market: number, known: Series | undefined): Series | undefined {
   const { store } = parts;
-  const { tables } = parts.context;
+  const { tables, changes } = parts.context;
   const stored = tables.series.get({ market });
   if (stored === undefined) return undefined;
-  const series = known ?? new Series(market, { perpetual: store.contract(stored.perpetual) as Contract, rules }, stored);
+  const series = known ?? new Series(market, { perpetual: store.contract(stored.perpetual) as Contract, rules, changes }, stored);
   const key = expiryKeyOf(series);
   const record = tables.surfaces.get(key) as ExpiryRecord;
   series.entry = tables.series.find(Uint32Array.of(market), 0);
@@ -148,6 +167,7 @@ export function readSeries(parts: Parts, rules: SeriesRules, market: number, kno
   series.shorts = stored.shorts;
   series.price = series.storedPrice(stored.mark, markingOf(parts, key, record));
   series.watched = series.price;
+  series.recount();
   series.followStatus(record.status);
   return series;
 }

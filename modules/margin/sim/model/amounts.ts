@@ -38,21 +38,35 @@ export const bandPpmOf = (contract: Contract): bigint =>
   contract.mark === 0n ? BigInt(contract.terms.initialPpm) : (BigInt(contract.terms.initialPpm) * forwardOf(contract)) / contract.mark;
 export const capLotsOf = (contract: Contract): bigint =>
   contract.series?.rules.capLotsOf(contract) ??
-  min(LOTS_MAX, (BigInt(contract.terms.capUnits) * contract.pool.unit) / lotValueOf(contract));
+  min(LOTS_MAX, max(0n, contract.longs * lotValueOf(contract) + roomOf(contract)) / lotValueOf(contract));
 /** X90: the most lots that the orders of a position may lead to. */
 export const lotsMaxOf = (contract: Contract): bigint => min(LOTS_MAX, 2n ** 50n / lotNotionalOf(contract));
 
+type LongsOf = (contract: Contract) => bigint;
+const OPEN: LongsOf = ({ longs }) => longs;
+
+/** X152. */
+export const sharersOf = (contract: Contract): readonly Contract[] | undefined => (contract.series?.perpetual ?? contract).sharers?.();
+export const weightOf = (contract: Contract): bigint =>
+  isOption(contract)
+    ? max(divideUp(lotNotionalOf(contract), 8n), min(contract.mark, forwardOf(contract)) * contract.tickValue)
+    : lotValueOf(contract);
+const openValueOf = (contract: Contract, longsOf = OPEN): bigint =>
+  sum(sharersOf(contract) ?? [contract], (each) => longsOf(each) * weightOf(each));
+/** What the open interest leaves of the cap. */
+export const roomOf = (contract: Contract): bigint => BigInt(contract.terms.capUnits) * contract.pool.unit - openValueOf(contract);
+
 /** X37. */
-export function initialRateOf(contract: Contract, longs = contract.longs): bigint {
+export function initialRateOf(contract: Contract, longsOf = OPEN): bigint {
   const [base, cap] = [BigInt(contract.terms.initialPpm), BigInt(contract.terms.capUnits)];
-  const open = divideUp(longs * lotValueOf(contract), contract.pool.unit);
+  const open = divideUp(openValueOf(contract, longsOf), contract.pool.unit);
   if (2n * open <= cap) return base;
   return open >= cap ? MILLION : base + divideUp((MILLION - base) * (2n * open - cap), cap);
 }
 
-export function needOf(contract: Contract, lots: bigint, longs = contract.longs): bigint {
+export function needOf(contract: Contract, lots: bigint, longsOf = OPEN): bigint {
   if (lots === 0n) return 0n;
-  return max(10n * contract.pool.unit, divideUp(abs(lots) * lotValueOf(contract) * initialRateOf(contract, longs), MILLION));
+  return max(10n * contract.pool.unit, divideUp(abs(lots) * lotValueOf(contract) * initialRateOf(contract, longsOf), MILLION));
 }
 
 export function maintenanceOfLots(contract: Contract, lots: bigint, mark = contract.mark): bigint {
@@ -78,9 +92,9 @@ export function maintenanceOf(account: Account, pricesOf = PRESENT): bigint {
 
 export const worstOf = ({ size, buys, sells }: Position): bigint => max(size + buys, sells - size);
 
-export function initialOf(account: Account, longsOf = ({ longs }: Contract): bigint => longs): bigint {
+export function initialOf(account: Account, longsOf = OPEN): bigint {
   const ofPortfolio = rulesOf(account)?.initialOf(account, longsOf);
-  return ofPortfolio ?? sum(account.positions, (position) => needOf(position.contract, worstOf(position), longsOf(position.contract)));
+  return ofPortfolio ?? sum(account.positions, (position) => needOf(position.contract, worstOf(position), longsOf));
 }
 
 export const withoutOrders = (account: Account): Account => ({

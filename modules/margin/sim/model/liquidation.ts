@@ -19,7 +19,7 @@ import {
 import { endTrigger, sideOf } from "./changes.ts";
 import { topUp } from "./losses.ts";
 import type { Account, Contract, Model, Pool, Position, Trigger } from "./store.ts";
-import { isOpenToTakeover, saleableOf, type Taken, takeFromFund, takeOver } from "./takeovers.ts";
+import { fundDiscountOf, isOpenToTakeover, saleableOf, type Taken, takeFromFund, takeOver } from "./takeovers.ts";
 
 interface Queued {
   readonly account: Account;
@@ -65,18 +65,23 @@ export function liquidationRules(model: Model): Pick<Clearing, "beforeTrading" |
 /** Returns the funds, and then the accounts, that the backstops have left for the book. */
 function chooseForced(model: Model): readonly Queued[] {
   const { store, limits } = model;
+  const { changes } = model.context;
   const second = Math.floor(model.context.block.timeMs / 1_000);
   const lines = new Map(store.pools.map((pool) => [pool, lineOf(model, pool)]));
   const queue: Queued[] = [];
   for (const contract of store.contracts) {
     const { fund, pool } = contract;
-    if (fund.forcedSecond === second || activePositionsOf(model, fund).length === 0) continue;
+    const hasTurn = fund.forcedSecond !== second && activePositionsOf(model, fund).length > 0;
+    const value = amounts.notionalOf(fund.positions);
+    if (changes.growingDiscount) store.set(fund, { topUpLimit: min(value, fund.topUpLimit + (hasTurn ? divideUp(value, 5n) : 0n)) });
+    if (!hasTurn) continue;
     store.set(fund, { forcedSecond: second });
     for (const { contract: held } of activePositionsOf(model, fund)) {
       askInTurn(model, lines.get(pool) ?? [], {
         hasSeries: held.series !== undefined,
-        isNeeded: () => saleableOf(held) > 0n,
-        ask: (each) => buyFromFund(model, each, held),
+        isNeeded: () => saleableOf(model, held) > 0n,
+        ask: (each) =>
+          changes.partialBackstops && fitting(model, each, [positionOf(fund, held)]).length === 0 ? 0n : buyFromFund(model, each, held),
       });
       queue.push({ account: fund, contract: held });
     }
@@ -86,12 +91,16 @@ function chooseForced(model: Model): readonly Queued[] {
     .map((account) => ({ account, rank: (1_024n * equityOf(account)) / amounts.maintenanceOf(account) }))
     .sort((left, right) => descending(right.rank, left.rank));
   if (due.length > limits.forcedMax) model.reach("X43 accounts wait");
-  for (const { account } of due.slice(0, limits.forcedMax)) {
+  const waiting = due.map(({ account }) => account);
+  const large = waiting.filter(isLarge).sort((left, right) => left.forcedSecond - right.forcedSecond);
+  const groups = changes.liquidationTurns ? [large, waiting.filter((account) => !isLarge(account))] : [waiting];
+  for (const account of groups.flatMap((group) => group.slice(0, limits.forcedMax))) {
     store.set(account, { forcedSecond: second });
     if (model.context.changes.boundedTrading) topUp(model, account, (contract) => contract);
     const isNeeded = (): boolean => isOpenToTakeover(model, account);
     const hasSeries = amounts.rulesOf(account) !== undefined;
-    askInTurn(model, lines.get(account.pool) ?? [], { hasSeries, isNeeded, ask: (taker) => takeShare(model, { taker, target: account }) });
+    const whole = { hasSeries, ask: (taker: Account) => takeShare(model, { taker, target: account }, activePositionsOf(model, account)) };
+    askInTurn(model, lines.get(account.pool) ?? [], { isNeeded, ...(changes.partialBackstops ? inParts(model, account) : whole) });
     const [largest] = activePositionsOf(model, account)
       .map((position) => ({ contract: position.contract, margin: forcedMarginOf(account, position) }))
       .filter(({ margin }) => margin > 0n)
@@ -100,6 +109,35 @@ function chooseForced(model: Model): readonly Queued[] {
     if (largest !== undefined && isBelowMaintenance(account)) queue.push({ account, contract: largest.contract });
   }
   return queue;
+}
+
+const isLarge = (account: Account): boolean => amounts.rulesOf(account) !== undefined || account.positions.length >= 16;
+
+/** X153. A backstop that takes 0 stays in the line. */
+function inParts(model: Model, target: Account): Omit<Asking, "isNeeded"> {
+  let relieving: readonly Contract[] | undefined;
+  const ask = (taker: Account): Taken => {
+    let positions = activePositionsOf(model, target);
+    if (amounts.rulesOf(target) !== undefined && amounts.rulesOf(taker) === undefined) {
+      relieving ??= positions.filter((each) => !each.contract.series && forcedMarginOf(target, each) > 0n).map(({ contract }) => contract);
+      positions = positions.filter(({ contract }) => relieving?.includes(contract));
+    }
+    positions = fitting(model, taker, positions);
+    if (positions.length === 0 || taker === target) return 0n;
+    const taken = takeShare(model, { taker, target }, positions);
+    return typeof taken === "string" && isLarge(target) ? 0n : taken;
+  };
+  return { hasSeries: false, ask };
+}
+
+function fitting({ limits }: Model, taker: Account, positions: readonly Position[]): readonly Position[] {
+  const places = taker.mode === "isolated" ? 1 : limits.accountPositionsMax;
+  const held = new Set(taker.positions.map(({ contract }) => contract));
+  for (const position of positions.toSorted((left, right) => descending(amounts.notionalOf([left]), amounts.notionalOf([right])))) {
+    const isSmall = amounts.notionalOf([position]) < 1_000n * taker.pool.unit;
+    if (held.size < (isSmall ? places / 2 : places)) held.add(position.contract);
+  }
+  return positions.filter(({ contract }) => held.has(contract));
 }
 
 /** By what X43 chooses: the position's margin, or (X98) what its forced order would take off a portfolio's. */
@@ -154,12 +192,16 @@ function buyFromFund(model: Model, backstop: Account, contract: Contract): Taken
   return taken;
 }
 
-function takeShare(model: Model, parties: { readonly taker: Account; readonly target: Account }): Taken {
+function takeShare(model: Model, parties: { readonly taker: Account; readonly target: Account }, positions: readonly Position[]): Taken {
   const { taker, target } = parties;
-  const positions = activePositionsOf(model, target);
-  const need = amounts.initialOf(amounts.withoutOrders(amounts.rulesOf(target) === undefined ? { ...target, positions } : target));
+  const need = amounts.initialOf(
+    amounts.withoutOrders(amounts.rulesOf(target) && amounts.rulesOf(taker) ? target : { ...target, positions }),
+  );
   const share = min(MILLION, (taker.offer * MILLION) / amounts.notionalOf(positions), (freeMarginOf(taker) * MILLION) / need);
-  const taken = takeOver(model, parties, share);
+  let taken = takeOver(model, parties, share, positions);
+  for (const divisor of model.context.changes.partialBackstops ? [2n, 4n, 8n] : []) {
+    if (taken === "marginTooLow" || taken === "notOpenToTakeover") taken = takeOver(model, parties, share / divisor, positions);
+  }
   if (typeof taken === "bigint") model.reach("X44 backstop takes over");
   return taken;
 }
@@ -170,7 +212,7 @@ function sendForced(model: Model, { account, contract }: Queued, send: SendOrder
   if (size === 0n || !(isFund || isBelowMaintenance(account))) return;
   const lots = forcedLotsOf(contract, size);
   const affordable = (isFund ? amounts.aboveFloorOf(contract) : equityOf(account)) / (abs(size) * contract.tickValue);
-  const distance = min(amounts.discountOf(contract), affordable);
+  const distance = min(isFund ? fundDiscountOf(model, contract) : amounts.discountOf(contract), affordable);
   if (affordable < amounts.discountOf(contract)) model.reach("X43 equity narrows the limit");
   if (lots < abs(size)) model.reach("X43 closes a part");
   const limit = Number(size > 0n ? contract.mark - distance : contract.mark + distance);

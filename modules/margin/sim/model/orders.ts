@@ -150,6 +150,8 @@ function stands(model: Model, party: Party, fill: Fill, { fee, longs, isAuction 
     model.reach("X97 a reduction would raise the margin");
     return false;
   }
+  const isChecked = model.context.changes.fillsKeepInitial && isReducing && !has(party, "forced");
+  if (isChecked && equity * amounts.initialOf(amounts.withoutOrders(account)) < equityOf(account) * initial) return false;
   const keepsHealth = isReducing && equity * maintenanceOf(account) >= equityOf(account) * maintenanceOf(after);
   model.reach(keepsHealth ? "X35 fill reduces" : isReducing ? "X35 fill would lower h" : "X35 fill lacks margin");
   return keepsHealth;

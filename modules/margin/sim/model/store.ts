@@ -97,6 +97,8 @@ export interface Series {
 export interface Contract extends Prices {
   /** Undefined for a perpetual. */
   readonly series?: Series;
+  /** X152: of a perpetual, itself and its series while they have one open interest. */
+  readonly sharers?: () => readonly Contract[] | undefined;
   readonly market: number;
   readonly listing: Omit<Input<"openContract">, keyof Terms>;
   readonly terms: Terms;

@@ -17,15 +17,17 @@ interface Part {
 export const isOpenToTakeover = (model: Model, account: Account): boolean =>
   3n * equityOf(account) < 2n * maintenanceOf(account) && amounts.activePositionsOf(model, account).length > 0;
 
-export function takeOver(model: Model, { taker, target }: { readonly taker: Account; readonly target: Account }, share: bigint): Taken {
+export function takeOver(
+  model: Model,
+  { taker, target }: { readonly taker: Account; readonly target: Account },
+  share: bigint,
+  positions = amounts.activePositionsOf(model, target),
+): Taken {
   const { pool } = target;
   if (taker === target) return "sameSubaccount";
   if (taker.pool !== pool) return "wrongAsset";
   if (!isOpenToTakeover(model, target)) return "notOpenToTakeover";
-  const parts = amounts
-    .activePositionsOf(model, target)
-    .map(({ contract, size }) => ({ contract, lots: (size * share) / MILLION }))
-    .filter(({ lots }) => lots !== 0n);
+  const parts = positions.map(({ contract, size }) => ({ contract, lots: (size * share) / MILLION })).filter(({ lots }) => lots !== 0n);
   const value = sum(parts, ({ contract, lots }) => abs(lots) * amounts.lotNotionalOf(contract));
   if (share < MILLION && value < 1_000n * pool.unit) return "badShare";
   const rest = parts.reduce((account, { contract, lots }) => withLots(account, contract, -lots), target);
@@ -48,21 +50,27 @@ export function takeOver(model: Model, { taker, target }: { readonly taker: Acco
   return value;
 }
 
+/** X154. */
+export function fundDiscountOf({ context }: Model, contract: Contract): bigint {
+  const [value, whole] = [amounts.notionalOf(contract.fund.positions), amounts.discountOf(contract)];
+  return context.changes.growingDiscount && value > 0n ? (whole * min(value, contract.fund.topUpLimit)) / value : whole;
+}
+
 /** The lots that the fund can sell. */
-export function saleableOf(contract: Contract): bigint {
+export function saleableOf(model: Model, contract: Contract): bigint {
   const lots = abs(positionOf(contract.fund, contract).size);
-  const loss = amounts.discountOf(contract) * contract.tickValue;
+  const loss = fundDiscountOf(model, contract) * contract.tickValue;
   return loss === 0n ? lots : min(lots, amounts.aboveFloorOf(contract) / loss);
 }
 
 export function takeFromFund(model: Model, taker: Account, contract: Contract, wanted: bigint): Taken {
   if (wanted === 0n) return "badAmount";
-  const count = min(wanted, saleableOf(contract));
+  const count = min(wanted, saleableOf(model, contract));
   const { size } = positionOf(contract.fund, contract);
   if (count < min(wanted, abs(size))) model.reach("X45 floor cuts a sale");
   if (count === 0n) return "fundCannotSell";
   const direction = size > 0n ? 1n : -1n;
-  const [part, discount] = [{ contract, lots: direction * count }, amounts.discountOf(contract)];
+  const [part, discount] = [{ contract, lots: direction * count }, fundDiscountOf(model, contract)];
   const refusal = findRefusal(model, taker, [part], count * discount * contract.tickValue);
   if (refusal !== undefined) return refusal;
   if (contract.series !== undefined) model.reach("X99 fund sells a series");

@@ -2,7 +2,7 @@
 
 import { decoded, type Handlers, implement, type ModuleState } from "../../../../ledger/modules/interface.ts";
 import { MARKET_CODES } from "../../../../types/markets/codes.ts";
-import { equityOf, lotNotionalOf, max, min, rulesOf, sum } from "../../../margin/sim/model/amounts.ts";
+import { equityOf, lotNotionalOf, max, min, roomOf, rulesOf, sharersOf, sum, weightOf } from "../../../margin/sim/model/amounts.ts";
 import type { Account, Contract, SeriesRules } from "../../../margin/sim/model/store.ts";
 import { options } from "../../api.ts";
 import type { OptionsLimits } from "../../limits.ts";
@@ -42,6 +42,7 @@ export class OptionsModel {
       const handlerOf = <N extends Name>(name: N) =>
         decoded(context, name, (input) => {
           const result = OPERATIONS[name](model, input as Input<N>);
+          if (name === "list") shareOpenInterest(model);
           reach(`${name}: ${result}`);
           return result;
         });
@@ -55,6 +56,15 @@ export class OptionsModel {
         beginBlock: () => settleDue(model),
       };
     });
+  }
+}
+
+/** X152. */
+function shareOpenInterest(model: Model): void {
+  const { store } = model.margin;
+  for (const perpetual of store.contracts) {
+    const all = (): Contract[] => [perpetual, ...store.series.filter((series) => termsOf(series).perpetual === perpetual)];
+    store.set(perpetual, { sharers: () => (model.context.changes.oneOpenInterest ? all() : undefined) });
   }
 }
 
@@ -95,6 +105,7 @@ function capLotsOf({ margin }: Model, series: Contract): bigint {
     sum(margin.store.series.filter(isMeant), (other) => other.longs * lotNotionalOf(other));
   const ofPerpetual =
     BigInt(series.terms.capUnits) * series.pool.unit - usedBy((other) => termsOf(other).perpetual === termsOf(series).perpetual);
-  const room = min(ofPerpetual, 2n ** 48n - usedBy(({ pool }) => pool === series.pool));
-  return min(2n ** 32n - 1n, series.longs + max(0n, room) / lotNotionalOf(series));
+  const own = sharersOf(series) === undefined ? ofPerpetual / lotNotionalOf(series) : roomOf(series) / weightOf(series);
+  const ofAsset = (2n ** 48n - usedBy(({ pool }) => pool === series.pool)) / lotNotionalOf(series);
+  return min(2n ** 32n - 1n, series.longs + max(0n, min(own, ofAsset)));
 }

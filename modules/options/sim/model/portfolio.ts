@@ -1,6 +1,6 @@
 /** X40 in the model: every margin prices every position in every scenario. */
 
-import { ln, priceAt, sqrt } from "../../../../types/options/black.ts";
+import { ln, normalCdf, priceAt, sqrt } from "../../../../types/options/black.ts";
 import * as amounts from "../../../margin/sim/model/amounts.ts";
 import { abs, divideUp, forwardOf, isOption, MILLION, max, min, sum } from "../../../margin/sim/model/amounts.ts";
 import type { Account, Contract, Position, Prices, PricesOf } from "../../../margin/sim/model/store.ts";
@@ -34,8 +34,8 @@ export function maintenanceOf(model: Model, account: Account, pricesOf: PricesOf
 export function initialOf(model: Model, account: Account, longsOf: (contract: Contract) => bigint): bigint {
   const ofPosition = (position: Position): bigint => {
     const { contract, size } = position;
-    if (isAlone(account, contract)) return amounts.needOf(contract, amounts.worstOf(position), longsOf(contract));
-    return riseOf(contract, abs(size), longsOf(contract)) + max(orderMarginOf(position, 1n), orderMarginOf(position, -1n));
+    if (isAlone(account, contract)) return amounts.needOf(contract, amounts.worstOf(position), longsOf);
+    return riseOf(contract, size, longsOf) + max(orderMarginOf(position, 1n), orderMarginOf(position, -1n));
   };
   const ofPortfolios = sum(portfoliosOf(account), (positions) => divideUp(5n * portfolioMarginOf(model, positions, (each) => each), 4n));
   return ofPortfolios + sum(account.positions.filter(isAtRisk), ofPosition);
@@ -82,7 +82,7 @@ const countedOf = (losses: readonly bigint[]): readonly bigint[] =>
 
 function portfolioMarginOf(model: Model, positions: readonly Held[], pricesOf: PricesOf): bigint {
   const counted = countedOf(lossesOf(positions, pricesOf));
-  const worst = counted.reduce(max, 0n);
+  const worst = counted.reduce(max, model.context.changes.marginForEveryMove ? peakOf(positions, pricesOf) : 0n);
   if (counted.indexOf(worst) >= 10) model.reach("X40 an extreme scenario is the worst");
   if (positions.some(({ contract }) => contract.terms.initialPpm > 150_000)) model.reach("X40 a move above 15 %");
   const charged = positions.filter(({ contract, size }) => !isOption(contract) || size < 0n);
@@ -91,6 +91,54 @@ function portfolioMarginOf(model: Model, positions: readonly Held[], pricesOf: P
     sum(charged, (each) => max(5n * each.contract.pool.unit, additionOf(each, pricesOf(each.contract))))
   );
 }
+
+/** X150. */
+function peakOf(positions: readonly Held[], pricesOf: PricesOf): bigint {
+  if (!positions.some(({ contract, size }) => isOption(contract) && size > 0n)) return 0n;
+  const ticks = (value: number): bigint => max(0n, BigInt(Math.floor(value + 0.5)));
+  const halves = [-6n, -2n, -1n, 0n, 1n, 2n, 6n];
+  const curves = positions.map((held) => halves.map((each) => pointOf(held, pricesOf(held.contract), each)));
+  const peaks = halves.slice(1).map((_, gap) => {
+    let [start, end, early, late] = [0n, 0n, 0n, 0n];
+    for (const [index, { contract, size }] of positions.entries()) {
+      const [from, to] = (curves[index] as Point[]).slice(gap) as [Point, Point];
+      const [grains, { mark }] = [size * contract.tickValue, pricesOf(contract)];
+      start += grains * (mark - ticks(from.value));
+      end += grains * (mark - ticks(to.value));
+      if (size < 0n) continue;
+      early += grains * ticks(to.value - from.value - from.delta * (to.forward - from.forward));
+      late += grains * ticks(to.delta * (to.forward - from.forward) - (to.value - from.value));
+    }
+    const isInside = end + early > start && start + late > end;
+    const peak = isInside
+      ? start + BigInt(Math.ceil(Number(end + early - start) * (Number(late) / Number(early + late))))
+      : max(start, end);
+    return gap % 5 === 0 ? divideUp(peak, 3n) : peak;
+  });
+  return peaks.reduce(max, 0n);
+}
+
+interface Point {
+  readonly forward: number;
+  readonly value: number;
+  readonly delta: number;
+}
+
+function pointOf({ contract, size }: Held, prices: Prices, halves: bigint): Point {
+  const forward = Number(forwardAfter(contract, prices, halves));
+  const { marking } = prices;
+  if (marking === undefined || !isOption(contract)) return { forward, value: forward, delta: 1 };
+  const [sign, strike] = [termsOf(contract).kind === "call" ? 1 : -1, Number(termsOf(contract).strike)];
+  const deviation = (marking.volatilityPpm / 1e6) * sqrt(marking.years - (size > 0n ? 3_600 / 31_536_000 : 0));
+  const value = priceAt(sign, forward, strike, ln(forward / strike), deviation);
+  if (deviation === 0) return { forward, value, delta: value > 0 ? sign : 0 };
+  return { forward, value, delta: sign * normalCdf(sign * (ln(forward / strike) / deviation + deviation / 2)) };
+}
+
+const moveOf = ({ terms }: Contract, { marking }: Prices): bigint =>
+  (max(150_000n, BigInt(terms.initialPpm)) * (marking?.moving ?? MILLION)) / MILLION;
+const forwardAfter = (contract: Contract, prices: Prices, halves: bigint): bigint =>
+  max(1n, (forwardOf(prices) * max(200_000n, 2n * MILLION + halves * moveOf(contract, prices))) / (2n * MILLION));
 
 function leastLossOf(positions: readonly Held[], pricesOf: PricesOf): bigint {
   const bought = positions.filter(({ contract, size }) => isOption(contract) && size > 0n);
@@ -101,18 +149,17 @@ function leastLossOf(positions: readonly Held[], pricesOf: PricesOf): bigint {
 }
 
 function additionOf({ contract, size }: Held, prices: Prices): bigint {
-  const value = abs(size) * forwardOf(prices) * contract.tickValue;
+  const strike = amounts.sharersOf(contract) === undefined ? 0n : (contract.series?.strike ?? 0n);
+  const value = abs(size) * max(forwardOf(prices), strike) * contract.tickValue;
   if (isOption(contract)) return size < 0n ? divideUp(value, 100n) : 0n;
   return divideUp(value * (amounts.maintenanceRateOf(contract) / 2n), MILLION);
 }
 
-/** X37. */
-function riseOf(contract: Contract, lots: bigint, longs: bigint): bigint {
-  if (isOption(contract)) return 0n;
-  return divideUp(
-    lots * amounts.lotValueOf(contract) * (amounts.initialRateOf(contract, longs) - BigInt(contract.terms.initialPpm)),
-    MILLION,
-  );
+/** X37, X152. */
+function riseOf(contract: Contract, size: bigint, longsOf?: (contract: Contract) => bigint): bigint {
+  if (isOption(contract) && amounts.sharersOf(contract) === undefined) return 0n;
+  const value = size > 0n ? min(amounts.weightOf(contract), amounts.lotValueOf(contract)) : amounts.weightOf(contract);
+  return divideUp(abs(size) * value * (amounts.initialRateOf(contract, longsOf) - BigInt(contract.terms.initialPpm)), MILLION);
 }
 
 const addingOf = (position: Position, direction: bigint): bigint =>
@@ -125,12 +172,12 @@ function orderMarginOf(position: Position, direction: bigint): bigint {
   const lot = { contract, size: direction };
   const least = leastLossOf([lot], (each) => each);
   const maintenance = countedOf(lossesOf([lot], (each) => each)).reduce(max, least) + additionOf(lot, contract);
-  return lots * max(1n, divideUp(5n * maintenance, 4n) + riseOf(contract, 1n, contract.longs));
+  return lots * max(1n, divideUp(5n * maintenance, 4n) + riseOf(contract, direction));
 }
 
 function scenarioPricesOf(contract: Contract, prices: Prices): readonly bigint[] {
-  const move = (max(150_000n, BigInt(contract.terms.initialPpm)) * (prices.marking?.moving ?? MILLION)) / MILLION;
-  const forwardAt = (halves: bigint): bigint => max(1n, (forwardOf(prices) * max(200_000n, 2n * MILLION + halves * move)) / (2n * MILLION));
+  const move = moveOf(contract, prices);
+  const forwardAt = (halves: bigint): bigint => forwardAfter(contract, prices, halves);
   const { marking } = prices;
   if (marking === undefined || !isOption(contract)) return SCENARIOS.map(({ halves }) => forwardAt(halves));
   const known = priced.get(marking);
