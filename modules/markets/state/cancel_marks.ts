@@ -48,6 +48,8 @@ export class CancelMarks implements Undoable {
   #endsLeft = 0;
   #settledLeft = 0;
   #nowMs = 0;
+  /** False only if no subaccount is marked, which saves matching a look at each order's owner. No rollback resets it. */
+  #mayHaveMarks = false;
 
   constructor(state: Parts, undo: UndoLog) {
     this.#state = state;
@@ -121,6 +123,7 @@ export class CancelMarks implements Undoable {
   }
 
   isMarked(order: number): boolean {
+    if (!this.#mayHaveMarks) return false;
     const { subaccounts, orders } = this.#state;
     const subaccount = orders.records.get(order, ORDER.subaccount);
     return subaccounts.get(subaccount, SUBACCOUNT.markedSides) !== 0 && this.isMeant(order, this.#markOf(subaccount));
@@ -157,7 +160,14 @@ export class CancelMarks implements Undoable {
 
   /** Call for each subaccount that a block has changed or a restore has loaded. */
   queue(subaccount: number): void {
-    if (this.#state.subaccounts.get(subaccount, SUBACCOUNT.markedSides) !== 0) this.#waiting.add(subaccount);
+    if (this.#state.subaccounts.get(subaccount, SUBACCOUNT.markedSides) === 0) return;
+    this.#waiting.add(subaccount);
+    this.#mayHaveMarks = true;
+  }
+
+  /** Call once all subaccounts that a block has changed are queued. */
+  endBlock(): void {
+    this.#mayHaveMarks = this.#waiting.size > 0;
   }
 
   /** After the last transaction of a block. */
@@ -181,6 +191,7 @@ export class CancelMarks implements Undoable {
   }
 
   #mark(subaccount: number, { market, sides }: CancelScope): void {
+    this.#mayHaveMarks = true;
     this.#state.subaccounts.set(subaccount, SUBACCOUNT.markedMarket, market);
     this.#state.subaccounts.set(subaccount, SUBACCOUNT.markedSides, sides);
   }

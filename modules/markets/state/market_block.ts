@@ -225,6 +225,7 @@ export class MarketBlock {
     this.#queueAll(this.#cancelAfters, { records: subaccounts, word: SUBACCOUNT.cancelAfter });
     const { dirty, count } = subaccounts.table;
     for (const slot of dirty.items.subarray(0, dirty.count)) if (slot < count) this.#state.marks.queue(slot);
+    this.#state.marks.endBlock();
   }
 
   #queueAll(queue: ExpiryQueue, { records, word }: { readonly records: MarketsState["subaccounts"]; readonly word: number }): void {
