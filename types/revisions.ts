@@ -106,6 +106,26 @@ export const CHANGES = {
     revision: 1,
     without: "Portfolios that stay below their margin can keep other accounts from being liquidated.",
   },
+  profitWaits: {
+    revision: 1,
+    without: "Anybody can use up the shared allowance for withdrawals for free, which stops all winners and no prepared thief.",
+  },
+  restedFunding: {
+    revision: 1,
+    without: "Orders that cannot trade set the funding rate, and 64 small ones switch it off.",
+  },
+  rankedDeleveraging: {
+    revision: 1,
+    without: "Deleveraging cuts all winners alike, so on a large jump a long and a short of one person take their profit.",
+  },
+  collateralBeyondCap: {
+    revision: 1,
+    without: "Whoever posts collateral up to its cap keeps the value of everybody's from rising.",
+  },
+  visiblePoolLosses: {
+    revision: 1,
+    without: "A lending pool can be below zero without an event, and lenders can leave while vouchers of a stopped bridge back its loans.",
+  },
 } as const satisfies Readonly<Record<string, Change>>;
 
 export type ChangeName = keyof typeof CHANGES;

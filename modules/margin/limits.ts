@@ -32,6 +32,9 @@ export interface MarginLimits {
   readonly roundsMax: number;
   /** X32: price levels on each side. */
   readonly impactLevelsMax: number;
+  /** X162: the work of reading the books in a second: of each contract, and what all share beyond that. */
+  readonly impactOwnWork: number;
+  readonly impactSharedWork: number;
   /** X90: each account settles its funding once in so many seconds. */
   readonly settlingSeconds: number;
   /** The accounts that one `atRisk` query looks at. */
@@ -57,6 +60,8 @@ export const MARGIN_LIMITS: MarginLimits = {
   backstopsMax: 16,
   roundsMax: 8,
   impactLevelsMax: 64,
+  impactOwnWork: 256,
+  impactSharedWork: 65_536,
   settlingSeconds: 86_400,
   riskPageAccounts: 2 ** 17,
 };
@@ -89,6 +94,15 @@ export const INTEREST_PPM = 100;
 export const INTEREST_CLAMP_PPM = 500;
 export const FUNDING_PPM_MAX = 80_000;
 export const FUNDING_PERIOD_SECONDS = 8 * 3_600;
+
+/** X162: how long an order must have rested, and the work of asking whether it could trade, beside its account's valuation. */
+export const IMPACT_REST_MS = 1_000;
+export const IMPACT_ASK_WORK = 8;
+
+/** X160: how often an account's losses are noted in one waiting time. */
+export const LOOKS_PER_WAIT = 4;
+/** X160, X161: added to a value that stands in a field of revision 0, whose own values are smaller. */
+export const WAITING_TAG = 2 ** 52;
 
 /** X42, X65, X55. */
 export const GAP_MS = 30_000;

@@ -100,7 +100,7 @@ export const lending = defineModule({
     redemptionQueued: { ...lender, shares: t.u128, dueMs: t.u64 },
     redeemed: { ...lender, grains: t.u64, shares: t.u128 },
     interestCharged: { asset: t.indexed(t.u32), debts: t.u64, ratePpm: t.u32, grains: t.u64 },
-    /** X114: the venue's fees have paid for a loss beyond the pool. */
+    /** X114: the venue's fees have paid for a loss beyond the pool. X165: `grains` is 0 if the pool is below zero and there are none. */
     shortfallCovered: { asset: t.u32, grains: t.u64 },
   },
   queries: {

@@ -61,3 +61,9 @@ export function parseContractList(text: string): readonly Required<ListedContrac
     return { feed, asset: Number(asset), lot, tick, initialPpm, capUnits: cap === undefined ? CAP_UNITS_DEFAULT : Number(cap) };
   });
 }
+
+/** X161: no market has this number. With it, `setTerms` sets the time that profit waits and `lowerCap` freezes profit, both for `capUnits`
+ *  seconds. */
+export const PROFIT_TERMS = 2 ** 31;
+/** X161: in whole minutes. `max` also bounds a freeze. */
+export const PROFIT_WAIT_SECONDS = { min: 3_600, default: 4 * 3_600, max: 7 * 86_400 } as const;

@@ -40,6 +40,9 @@ const trigger = {
 /** Forced fills of accounts, takeovers, accounts that passed to the funds and what they lacked, and positions that X46 cut. */
 const totals = { liquidated: t.u64, takenOver: t.u64, bankrupt: t.u64, fundPaid: t.u64, deleveraged: t.u64 };
 
+/** X161: `waitSeconds` is 0 before revision 1, and `frozenUntilMs` while nothing is frozen. */
+const profitTerms = { waitSeconds: t.u32, frozenUntilMs: t.u64 };
+
 const contractView = {
   market: t.u32,
   /** Of the feed, such as "BTC/USD". */
@@ -128,7 +131,8 @@ export const margin = defineModule({
   /** The contracts that the plan itself opens (`formatContractList`), and their fees. */
   parameters: { contracts: t.text(bounds.CONTRACT_LIST_BYTES_MAX), ...fees },
   tables: {
-    /** `slot` is that of the subaccount in the markets. `forcedSecond` is the last second in which X43 chose the account. */
+    /** `slot` is that of the subaccount in the markets. `forcedSecond` is the last second in which X43 chose the account, or
+     *  2^52 plus the profit that waits for its next turn (X160). */
     accounts: {
       key: id,
       value: {
@@ -188,7 +192,8 @@ export const margin = defineModule({
       ordered: true,
     },
     funds: { key: { feed: t.u32, asset: t.u32 }, value: { subaccount: t.u16 }, depth: 16 },
-    /** `held` is all money of the module in this asset, and `fees` the venue's part of it. */
+    /** `held` is all money of the module in this asset, and `fees` the venue's part of it. From revision 1 on, `allowance` and
+     *  `allowanceMs` of the oldest pool hold the terms of X161. */
     pools: {
       key: { asset: t.u32 },
       value: { held: t.u64, fees: t.u64, allowance: t.u64, allowanceMs: t.u64, ...totals },
@@ -276,7 +281,7 @@ export const margin = defineModule({
         /** With open orders. */
         initial: t.u64,
         maintenance: t.u64,
-        /** Within X35, X50 and X55. */
+        /** Within X35, X50, and X160 or X55. */
         withdrawable: t.u64,
         paidIn: t.u64,
         isCalled: t.bool,
@@ -288,6 +293,12 @@ export const margin = defineModule({
         triggers: t.list(t.object({ id: t.u32, ...trigger }), bounds.TRIGGERS_MAX),
       },
     },
+    /** X160: what can leave an account now, and when its profit follows unless it is lost or frozen before. */
+    withdrawals: {
+      input: id,
+      output: { asset: t.u32, withdrawable: t.u64, releases: t.list(t.object({ grains: t.u64, atMs: t.u64 }), 2), ...profitTerms },
+    },
+    profitTerms: { input: {}, output: profitTerms },
     /** The accounts with positions in an asset, the lowest h first. Start with `from` 0; if `next` is not 0, ask again from there. */
     atRisk: {
       input: { asset: t.u32, count: t.u16, from: t.u32 },
@@ -322,7 +333,7 @@ export const margin = defineModule({
     badAmount: "Give an amount above 0, which keeps all margin money of the asset below 2^51 grains.",
     marginTooLow: "Equity would not cover the margin. Ask for less, deposit more, or cancel orders.",
     indexNotValid: "A contract of this account has no valid index, or is in its grace period. Wait, or close that position.",
-    allowanceUsedUp: "Beyond what you paid in, withdrawals share an allowance that refills in eight hours. Ask for less, or try later.",
+    allowanceUsedUp: "What you paid in can leave at once, and profit has to wait. Ask for no more than is withdrawable, or try later.",
     notEmpty: "Close all positions, cancel all orders and triggers, and withdraw everything first.",
     tooManyPositions: `An account has positions and orders in at most ${bounds.POSITIONS_MAX} contracts, and an isolated one in one.`,
     noRoom: "The chain has no room for another one of these. Try again later.",
@@ -346,7 +357,8 @@ export const margin = defineModule({
     badListing: "Use an admitted quote asset, and a lot and a tick whose product is a whole number of its grains, below 2^40.",
     badTerms:
       "Use an initial rate from 1% to 50% and at least the feed's jump limit, fees up to 1% and a quarter of that rate, and a " +
-      "maker fee or a rebate up to the taker fee. The caps of one asset may add up to 2^50 grains, and `lowerCap` only lowers.",
+      "maker fee or a rebate up to the taker fee. The caps of one asset may add up to 2^50 grains, and `lowerCap` only lowers. " +
+      "Profit waits from an hour to 7 days, in whole minutes, and a freeze lasts at most 7 days.",
     notHalted: "Halt the market before it is settled.",
   },
 });

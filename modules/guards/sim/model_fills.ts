@@ -74,6 +74,7 @@ export class ModelFills implements Pick<FillListener, "beforeFill" | "beforeAuct
   readonly #context: Context;
   #seen = new Map<number, Seen>();
   #takes: { readonly slot: number; readonly lots: bigint; readonly price: bigint; readonly isOpen: boolean }[] = [];
+  #asked: (() => void)[] = [];
   #terms = { market: 0, asset: 0, unit: 0n, tickValue: 0n };
 
   constructor(context: Context) {
@@ -83,6 +84,7 @@ export class ModelFills implements Pick<FillListener, "beforeFill" | "beforeAuct
   beginStep(): void {
     this.#seen = new Map();
     this.#takes = [];
+    this.#asked = [];
   }
 
   beforeFill(fill: PendingFill): number {
@@ -117,11 +119,23 @@ export class ModelFills implements Pick<FillListener, "beforeFill" | "beforeAuct
 
   beforeAuction(order: PendingFill, isSell: boolean): boolean {
     const side = isSell ? order.seller : order.buyer;
-    this.#meet(order, side);
-    return this.#weigh(order, side).isAllowed;
+    const asked = [{ ...order }, { ...side }] as const;
+    this.#asked.push(() => this.#meet(...asked));
+    // X162: a question outside a market's step, which has no `endStep`, leaves no trace.
+    let isAllowed = false;
+    this.#context.attempt(
+      () => {
+        this.#meet(order, side);
+        isAllowed = this.#weigh(order, side).isAllowed;
+        return false;
+      },
+      { cannotWait: true },
+    );
+    return isAllowed;
   }
 
   endStep(): void {
+    for (const meet of this.#asked) meet();
     const context = this.#context;
     const { markets, parameters, block } = context;
     const { market, asset, unit } = this.#terms;

@@ -3,13 +3,13 @@
 
 import { linked } from "../../../client/operations.ts";
 import { createStream, type Stream } from "../../../simulator/trace/streams.ts";
-import { LATEST_REVISION } from "../../../types/revisions.ts";
+import { changesOf, LATEST_REVISION } from "../../../types/revisions.ts";
 import { type Holder, nameOf } from "../../margin/sim/invariants.ts";
 import { show } from "../../margin/sim/tables.ts";
 import * as margin from "../../margin/sim/world.ts";
 import { state as marginState } from "../../margin/state/index.ts";
 import { LENDING_LIMITS } from "../limits.ts";
-import { type Books, ceilDiv, eventsOf, max } from "./books.ts";
+import { type Books, ceilDiv, eventsOf, max, min } from "./books.ts";
 import { LendingFollower } from "./follower.ts";
 import * as model from "./model.ts";
 import { LendingWorld, op, post, release } from "./world.ts";
@@ -131,8 +131,14 @@ function pickDebtor({ books }: FollowedWorld, stream: Stream) {
 }
 
 /** X109, X110: does live collateral cover the debt's margin? Positions need more, so only a refusal is certain where it has some. */
-const isCovered = (books: Books, holder: Holder): boolean =>
-  books.equityOf(holder) - books.collateralOf(holder, ({ isLive }) => !isLive) >= ceilDiv(books.debtOf(holder), 10n);
+function isCovered({ ledger }: FollowedWorld, books: Books, holder: Holder): boolean {
+  const { isLive, lots, lotValue, capUnits } = books.listing(SPOT);
+  // X164
+  const hasCap = lots > 0 && changesOf(ledger.modules.revision).collateralBeyondCap;
+  const backing = !isLive ? 0n : hasCap ? min(BigInt(lotValue), BigInt(capUnits * DOLLAR) / BigInt(lots)) : BigInt(lotValue);
+  const held = BigInt(books.holdingsOf(holder)[0]?.lots ?? 0);
+  return books.equityOf(holder) - held * (BigInt(lotValue) - backing) >= ceilDiv(books.debtOf(holder), 10n);
+}
 
 /** Withdraws all that the module allows, or a grain more. */
 function borrow(world: FollowedWorld, stream: Stream): void {
@@ -144,7 +150,7 @@ function borrow(world: FollowedWorld, stream: Stream): void {
   const [before, books] = [world.books, world.books.copy()];
   books.addCash(holder, -BigInt(grains));
   const borrowed = books.debtOf(books.at(holder.slot)) - before.debtOf(holder);
-  const isAllowed = isCovered(books, books.at(holder.slot)) && borrowed <= model.creditOf(before, USD);
+  const isAllowed = isCovered(world, books, books.at(holder.slot)) && borrowed <= model.creditOf(before, USD);
   const code = world.send(name, margin.op("withdraw", { subaccount, grains }));
   if (code === "ok" ? !isAllowed : isAllowed && code === "marginTooLow" && holder.positions.length === 0)
     check(`X109: a withdrawal of ${grains} from ${nameOf(holder)} is ${code}`);
@@ -165,7 +171,7 @@ function moveCollateral(world: FollowedWorld, stream: Stream): void {
     const lots = stream.pick([spare, Math.ceil(held * stream.pick([0.01, 0.1, 0.95, 1]))]);
     books.addLots(holder.slot, SPOT, -lots);
     const code = world.send(name, release(lots, subaccount));
-    const isAllowed = isCovered(books, holder);
+    const isAllowed = isCovered(world, books, holder);
     if (code === "ok" ? !isAllowed : isAllowed && code === "marginTooLow" && holder.positions.length === 0)
       check(`X108: a release of ${lots} lots from ${nameOf(holder)} is ${code}`);
     return;
@@ -211,5 +217,5 @@ function trade(world: FollowedWorld, stream: Stream): void {
   if (isExempt || !hasFilled || marketEvents.filter(({ type }) => type === "fill").length > 1 || before.holdingsOf(holder).length === 0)
     return;
   const isLent = after.debtOf(now) === 0n || max(0n, after.debtOf(now) - before.debtOf(holder)) < model.creditOf(before, USD);
-  if (!isLent || !isCovered(after, now)) check(`X109: a fill leaves ${nameOf(holder)} a debt of ${after.debtOf(now)}`);
+  if (!isLent || !isCovered(world, after, now)) check(`X109: a fill leaves ${nameOf(holder)} a debt of ${after.debtOf(now)}`);
 }

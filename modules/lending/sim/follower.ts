@@ -77,9 +77,14 @@ export class LendingFollower {
     const periodSeconds = moduleNamed(ledger, lending.name)?.parameters.periodSeconds as number;
     // X64: an announcement of the venue runs before lending's hook, which then has the new terms already.
     const isEnacted = result.moduleEvents?.some(({ module, event }) => module === venue.id && event === venue.events.enacted.number);
+    const changes = changesOf(ledger.modules.revision);
     const listings = before.listings.map((each) => {
       const { haircutPpm, capUnits } = isEnacted === true ? after.listing(each.market) : each;
-      return model.listingAfter(before, { ...each, haircutPpm, capUnits }, { indexValue: indexValueOf(ledger, each), timeMs, limits });
+      return model.listingAfter(
+        before,
+        { ...each, haircutPpm, capUnits },
+        { indexValue: indexValueOf(ledger, each), timeMs, limits, changes },
+      );
     });
     for (const [at, wanted] of listings.entries()) {
       const field = (["lotValue", "indexValue", "isLive", "graceUntilMs", "staleSeconds"] as const).find(
@@ -93,12 +98,12 @@ export class LendingFollower {
       closes.some((why) => why !== "bankrupt") || ofMargin.some(({ name }) => name === "toppedUp" || name === "contractSettled");
     if (hasOthers || before.series.length + after.series.length > 0) return undefined;
     const moved = before.copy(after, listings);
-    const seized = model.seizures(before, moved, changesOf(ledger.modules.revision));
+    const seized = model.seizures(before, moved, changes);
     const named = (names: readonly string[]) => events.filter(({ name }) => names.includes(name));
     if (seized.length > 0) return this.compare(named(["collateralSeized"]), seized);
     const periodOf = (ms: number): number => Math.floor(ms / (1_000 * periodSeconds));
     const due = before.reserves.filter(({ chargedMs }) => periodOf(chargedMs) < periodOf(timeMs));
-    const wanted = due.flatMap(({ asset }) => model.endPeriod(moved, asset, { timeMs, limits }));
+    const wanted = due.flatMap(({ asset }) => model.endPeriod(moved, asset, { timeMs, limits, changes }));
     return this.compare(named(["collateralSeized", ...PERIOD_EVENTS]), wanted);
   }
 

@@ -17,7 +17,7 @@ export type Expected = { readonly name: string } & Readonly<Record<string, unkno
 export function listingAfter(
   books: Books,
   listing: Listing,
-  given: { indexValue: bigint; timeMs: number; limits: LendingLimits },
+  given: { indexValue: bigint; timeMs: number; limits: LendingLimits; changes: Changes },
 ): Listing {
   const { indexValue, timeMs, limits } = given;
   if (indexValue === 0n || indexValue >= 2n ** 40n) return staleAfter(listing, limits);
@@ -26,8 +26,11 @@ export function listingAfter(
   const [before, movedSecond] = [BigInt(listing.lotValue), Math.floor(timeMs / 1_000)];
   let value = (indexValue * (MILLION - BigInt(listing.haircutPpm))) / MILLION;
   if (before > 0n) value = min(value, before + ceilDiv(before * 167n * BigInt(Math.min(30, movedSecond - listing.movedSecond)), MILLION));
-  if (listing.lots > 0 && value > before)
-    value = max(before, min(value, (BigInt(listing.capUnits) * books.unit(listing.spot.quote)) / BigInt(listing.lots)));
+  const unit = books.unit(listing.spot.quote);
+  const others = books.listings.filter(({ spot, market }) => spot.quote === listing.spot.quote && market !== listing.market);
+  const caps = sum([listing, ...others].map(({ capUnits }) => capUnits)) * unit;
+  const times = given.changes.collateralBeyondCap && caps > 0n ? 2n ** 49n / caps : 1n;
+  if (listing.lots > 0 && value > before) value = max(before, min(value, (BigInt(listing.capUnits) * unit * times) / BigInt(listing.lots)));
   const live = { isLive: true, staleSeconds: 0, validMs: timeMs, movedSecond };
   return { ...listing, ...live, indexValue: Number(indexValue), lotValue: Number(value) };
 }
@@ -73,7 +76,8 @@ export function creditOf(books: Books, asset: number): bigint {
 }
 
 /** X39, X114, X113: the end of a period. It changes `books`. */
-export function endPeriod(books: Books, asset: number, { timeMs, limits }: { timeMs: number; limits: LendingLimits }): Expected[] {
+export function endPeriod(books: Books, asset: number, given: { timeMs: number; limits: LendingLimits; changes: Changes }): Expected[] {
+  const { timeMs, limits, changes } = given;
   const [debts, ratePpm, ms] = [books.debtsIn(asset), rateOf(books, asset), unpaidMsOf(books, asset, timeMs)];
   const charges = books
     .borrowersIn(asset)
@@ -84,7 +88,7 @@ export function endPeriod(books: Books, asset: number, { timeMs, limits }: { tim
   const events: Expected[] = grains === 0n ? [] : [{ name: "interestCharged", asset, debts, ratePpm, grains }];
   const equity = books.equityOf(books.poolIn(asset));
   const covered = min(books.unit(asset) - equity, BigInt(books.pools.find((pool) => pool.asset === asset)?.fees ?? 0));
-  if (covered > 0n && (equity < 0n || books.reserve(asset).shares > 0n)) {
+  if ((covered > 0n && (equity < 0n || books.reserve(asset).shares > 0n)) || (changes.visiblePoolLosses && equity < 0n)) {
     books.addCash(books.poolIn(asset), covered);
     events.push({ name: "shortfallCovered", asset, grains: covered });
   }

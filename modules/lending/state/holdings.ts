@@ -1,7 +1,9 @@
 /** The collateral of each account: its records, and the owner's operations `post` and `release` (X38, X108, X109). */
 
+import { readInteger } from "../../../ledger/bank/amounts.ts";
 import { COLLATERAL_UNITS_MIN, HOLDINGS_MAX } from "../../../types/lending/terms.ts";
 import * as margin from "../../margin/state/service.ts";
+import { lending } from "../api.ts";
 import type { Input, Listing, Outcome, Parts } from "./context.ts";
 import { changeListing } from "./listings.ts";
 import { afterHaircut, capOf } from "./prices.ts";
@@ -9,9 +11,12 @@ import { afterHaircut, capOf } from "./prices.ts";
 export interface Holding {
   readonly price: Listing;
   readonly lots: number;
+  readonly paidIn: number;
 }
 
 const key = new Uint32Array(2);
+const value = new Uint32Array(lending.tables.holdings.value.words);
+const HOLDING = margin.wordsOf(lending.tables.holdings.value);
 
 /** By market. */
 export const holdingsOf = ({ collateral }: margin.Account): readonly Holding[] => (collateral?.holdings ?? []) as readonly Holding[];
@@ -26,7 +31,9 @@ export function readCollateral({ context, store, listings }: Parts, slot: number
   for (let entry = table.seek(key, 0); entry !== 0; entry = table.next(entry)) {
     table.readKey(entry, key, 0);
     if (key[0] !== slot) break;
-    holdings.push({ price: listings.get(key[1] as number) as Listing, lots: table.word(entry, 0) });
+    table.readValue(entry, value, 0);
+    const price = listings.get(key[1] as number) as Listing;
+    holdings.push({ price, lots: value[HOLDING.lots] as number, paidIn: readInteger(value, HOLDING.paidIn) });
   }
   return holdings.length === 0 ? undefined : { rules: store.collateral as margin.CollateralRules, holdings };
 }
@@ -58,6 +65,17 @@ export function removeLots(parts: Parts, account: margin.Account, listing: Listi
   const left = { lots: lots - removed, paidIn: margin.mulDivFloor(paidIn, lots - removed, lots) };
   putHolding(parts, account, listing, left);
   return paidIn - left.paidIn;
+}
+
+/** X108: returns by how much it has raised the holdings' `paidIn`. */
+export function revalue(parts: Parts, account: margin.Account): number {
+  let risen = 0;
+  for (const { price, lots, paidIn } of holdingsOf(account)) {
+    if (lots * price.lotValue === paidIn) continue;
+    putHolding(parts, account, price, { lots, paidIn: lots * price.lotValue });
+    risen += lots * price.lotValue - paidIn;
+  }
+  return risen;
 }
 
 export function post(parts: Parts, { subaccount, market, lots }: Input<"post">): Outcome {
@@ -103,11 +121,12 @@ export function release(parts: Parts, { subaccount, market, lots }: Input<"relea
   const least = Math.min(COLLATERAL_UNITS_MIN * pool.unit, lotsOf(account, listing) === 0 ? lots * listing.lotValue : Infinity);
   if (collateral !== undefined && margin.collateralValueOf(collateral, "lotValue") < least) return "collateralTooSmall";
   const own = Math.min(paidIn, account.paidIn);
-  if (paidIn - own > margin.allowanceOf(pool, context.block.timeMs)) return "allowanceUsedUp";
+  if (paidIn - own > margin.allowanceOf(store, pool)) return "allowanceUsedUp";
   context.markets.countOutflow(slot, pool.asset, Math.min(Number.MAX_SAFE_INTEGER, lots * listing.record.indexValue));
   margin.changeHeld(store, pool, 0);
   pool.allowance -= paidIn - own;
   account.paidIn -= own;
+  margin.noteOutflow(store, account);
   context.bank.pay({ to: context.sender.id, ...amountOf(parts, listing, lots) });
   changeListing(parts, listing, { lots: listing.record.lots - lots });
   context.emit.released({ ...store.keyOf(account), market, lots });

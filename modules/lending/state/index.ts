@@ -7,7 +7,7 @@ import { lending } from "../api.ts";
 import { LENDING_LIMITS, type LendingLimits } from "../limits.ts";
 import type { Input, LendingContext, Outcome, Parts } from "./context.ts";
 import { fundsOf } from "./funds.ts";
-import { holdersOf, post, readCollateral, release } from "./holdings.ts";
+import { holdersOf, post, readCollateral, release, revalue } from "./holdings.ts";
 import { listPlanned, loadListings, lowerCap, setCollateral } from "./listings.ts";
 import {
   chargeBorrowing,
@@ -126,6 +126,7 @@ function register(parts: Parts): void {
     },
     endSecond: () => endSecond(parts),
     seize: (slot, grains) => seize(parts, accountAt(slot), grains),
+    revalue: (slot) => revalue(parts, accountAt(slot)),
     creditOf: (asset) => creditOf(parts, poolOf(parts, asset) as LendingPool),
     shortfallOf(asset) {
       const pool = poolOf(parts, asset);

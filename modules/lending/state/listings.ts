@@ -32,7 +32,13 @@ export function loadListings({ context, store, listings, undone }: Parts): void 
     const fields = { record, lotValue, watched: lotValue, isLive };
     if (listing === undefined) {
       const spot = context.markets.market(key.market) as Market;
-      listings.set(key.market, { spot, isSuspended: () => context.isSuspended(spot.base), ...fields });
+      const unit = context.markets.asset(spot.quote)?.unit ?? 0;
+      const withinCap = (): number =>
+        context.changes.collateralBeyondCap && added.record.lots > 0
+          ? Math.min(added.lotValue, Math.floor((added.record.capUnits * unit) / added.record.lots))
+          : added.lotValue;
+      const added: Listing = { spot, isSuspended: () => context.isSuspended(spot.base), withinCap, ...fields };
+      listings.set(key.market, added);
     } else Object.assign(listing, fields);
   }
 }

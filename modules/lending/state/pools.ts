@@ -117,7 +117,8 @@ export function coverShortfall({ context, store }: Parts, lent: LendingPool): vo
   const { asset, account } = lent;
   const { pool } = account;
   const grains = Math.min(shortfallOf(lent), pool.fees);
-  if (grains === 0) return;
+  // X165: a pool below zero has this event in every period, also without fees.
+  if (grains === 0 && !(context.changes.visiblePoolLosses && equityOf(account) < 0)) return;
   store.editPool(pool);
   pool.fees -= grains;
   addCash(store, account, grains);

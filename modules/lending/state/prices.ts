@@ -1,5 +1,6 @@
 /** What a lot of collateral counts for in each second (X38, X110). Margin calls these while it moves its marks. */
 
+import { CAPS_MAX } from "../../../types/lending/terms.ts";
 import { GAP_MS, GRACE_MS, LOT_VALUE_MAX, mulDivFloor, type Pool, PPM, rateCeil } from "../../margin/state/service.ts";
 import { RISE_PPM_PER_SECOND } from "../limits.ts";
 import { type Listing, type Parts, secondOf } from "./context.ts";
@@ -74,6 +75,15 @@ function moveOf(parts: Parts, listing: Listing): Move | undefined {
   if (indexValue === 0 || nowOf(parts) < graceUntilMsOf(parts, listing)) return undefined;
   const seconds = Math.min(secondOf(parts) - movedSecond, GAP_MS / 1_000);
   const risen = before === 0 ? Number.POSITIVE_INFINITY : before + rateCeil(before, seconds * RISE_PPM_PER_SECOND);
-  const capped = lots === 0 ? Number.POSITIVE_INFINITY : Math.max(before, Math.floor(capOf(parts, listing) / lots));
+  const capped = lots === 0 ? Number.POSITIVE_INFINITY : Math.max(before, Math.floor(ceilingOf(parts, listing) / lots));
   return { indexValue, lotValue: Math.min(afterHaircut(listing, indexValue), risen, capped) };
+}
+
+/** What all lots may count for. X164: only the range of X90 bounds that, which the listings of a pool share by their caps. */
+function ceilingOf(parts: Parts, listing: Listing): number {
+  const cap = capOf(parts, listing);
+  if (!parts.context.changes.collateralBeyondCap || cap === 0) return cap;
+  let caps = 0;
+  for (const each of parts.listings.values()) if (each.spot.quote === listing.spot.quote) caps += capOf(parts, each);
+  return cap * Math.floor(CAPS_MAX / caps);
 }

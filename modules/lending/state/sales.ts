@@ -55,7 +55,7 @@ export function bookSales(parts: Parts, sales: Sales): void {
       const grains = margin.mulDivFloor(proceeds, lots, sold);
       const paidIn = removeLots(parts, account, listing, lots);
       margin.addCash(store, account, grains);
-      margin.addPaidIn(account, Math.max(0, grains - paidIn));
+      margin.addPaidIn(account, context.changes.profitWaits ? grains - paidIn : Math.max(0, grains - paidIn));
       emit.collateralSold({ ...store.keyOf(account), market, lots, grains });
       lotsLeft -= lots;
       grainsLeft -= grains;

@@ -4,7 +4,7 @@ import type { AccountId } from "../../../types/ids.ts";
 import { LENT_UNITS_MIN, REDEMPTIONS_MAX } from "../../../types/lending/terms.ts";
 import * as margin from "../../margin/state/service.ts";
 import { REDEMPTION_WORK, SHARES_MAX } from "../limits.ts";
-import type { Input, Outcome, Parts } from "./context.ts";
+import type { Input, Listing, Outcome, Parts } from "./context.ts";
 import { holdersOf, holdingsOf } from "./holdings.ts";
 import { accrualOf, changeReserve, debtsOf, interestOn, type LendingPool, poolOf, worthOf } from "./pools.ts";
 import { hasKnownValue } from "./prices.ts";
@@ -115,13 +115,14 @@ function payShares(parts: Parts, { owner, asset }: Lender, { shares: asked, kept
   return shares;
 }
 
-/** Does more than a hundredth of the pool rest on collateral without a valid index? */
+/** Does more than a hundredth of the pool rest on collateral without a valid index, or (X165) on vouchers of a stopped bridge? */
 function isLossHidden(parts: Parts, { asset, account: own }: LendingPool): boolean {
-  if ([...parts.listings.values()].every(({ isLive, spot }) => isLive || spot.quote !== asset)) return false;
-  let unknown = own.collateral === undefined ? 0 : margin.staleValueOf(own.collateral);
+  const isKnown = ({ isLive, isSuspended }: Listing): boolean => isLive && !(parts.context.changes.visiblePoolLosses && isSuspended());
+  if ([...parts.listings.values()].every((listing) => listing.spot.quote !== asset || isKnown(listing))) return false;
+  let unknown = own.collateral === undefined ? 0 : margin.unknownValueOf(own.collateral);
   for (const account of holdersOf(parts)) {
     if (account.pool.asset !== asset) continue;
-    unknown += Math.max(0, margin.staleValueOf(account.collateral as margin.Collateral) - margin.equityOf(account));
+    unknown += Math.max(0, margin.unknownValueOf(account.collateral as margin.Collateral) - margin.equityOf(account));
   }
   return 100 * unknown > margin.equityOf(own);
 }

@@ -64,6 +64,8 @@ const NARROW_LIMITS: MarginLimits = {
   backstopsMax: 1,
   roundsMax: 1,
   impactLevelsMax: 2,
+  impactOwnWork: 4,
+  impactSharedWork: 10,
   settlingSeconds: 50,
   topUpsMax: 1,
   bankruptMax: 1,

@@ -98,7 +98,7 @@ export class MarginFollower {
 
 function findHealthError(store: Store, account: Account, given: { readonly health: Values; readonly timeMs: number }): string | undefined {
   const { health, timeMs } = given;
-  for (const [name, wanted] of Object.entries(healthOf(account, timeMs))) {
+  for (const [name, wanted] of Object.entries(healthOf(store, account, timeMs))) {
     if (String(health[name]) !== String(wanted)) return `${name} is ${health[name]}; the model has ${wanted}`;
   }
   type Viewed = Readonly<Record<"market" | "fundingOwed" | "liquidationPrice", number>>;

@@ -3,6 +3,7 @@
 
 import type { Stream } from "../../../simulator/trace/streams.ts";
 import type { AccountId } from "../../../types/ids.ts";
+import { PROFIT_TERMS } from "../../../types/margin/contracts.ts";
 import { encodeMarketOperation, type MarketOperation } from "../../../types/markets/market_operation.ts";
 import { ALL_MARKETS } from "../../../types/markets/markets.ts";
 import { OPERATION_FLAG_LINKED, type Operation } from "../../../types/transactions/transaction.ts";
@@ -106,7 +107,7 @@ function deposit(draw: Draw): readonly Operation[] {
 function outflowOf(draw: Draw): bigint {
   const { stream, account, sender, timeMs } = draw;
   if (account === undefined || (MAKERS.includes(sender) && stream.chance(0.8))) return unitsOf(draw, 100);
-  return around(draw, stream.chance(0.5) ? amounts.spareOf(account) : withdrawableOf(account, timeMs));
+  return around(draw, stream.chance(0.5) ? amounts.spareOf(account) : withdrawableOf(draw.store, account, timeMs));
 }
 
 function placeTrigger(draw: Draw): readonly Operation[] {
@@ -178,8 +179,19 @@ function marketSet({ stream, market }: Draw): readonly Operation[] {
 /** Leaves some contracts, since every draw needs one. */
 const settle = ({ market, store }: Draw) =>
   call("settleContract", { market: store.contracts.filter(({ status }) => status !== "settling").length > 3 ? market : 0 });
-const lowerCap = (draw: Draw) => call("lowerCap", { market: draw.market, capUnits: draw.stream.pick([20_000, 1_500_000, 1_900_000]) });
-const setTerms = (draw: Draw) => call("setTerms", { market: draw.market, ...termsOf(draw) });
+/** X161: from revision 1 on, some of these two mean the terms of profit. */
+const meansProfit = ({ store, stream }: Draw): boolean => !store.hasAllowance && stream.chance(0.3);
+const profitTerms = ({ stream }: Draw, seconds: readonly number[]) => ({ market: PROFIT_TERMS, capUnits: stream.pick(seconds) });
+const lowerCap = (draw: Draw) =>
+  meansProfit(draw)
+    ? call("lowerCap", profitTerms(draw, [0, 600, 86_400, 86_400, 604_801]))
+    : call("lowerCap", { market: draw.market, capUnits: draw.stream.pick([20_000, 1_500_000, 1_900_000]) });
+const setTerms = (draw: Draw) =>
+  call("setTerms", {
+    market: draw.market,
+    ...termsOf(draw),
+    ...(meansProfit(draw) && profitTerms(draw, [3_540, 3_600, 3_600, 3_601, 3_660])),
+  });
 
 function weighted(table: readonly (readonly [weight: number, Drawer])[]): readonly Drawer[] {
   return table.flatMap(([weight, drawer]) => new Array<Drawer>(weight).fill(drawer));

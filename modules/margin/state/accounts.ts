@@ -1,4 +1,4 @@
-/** What an owner does with a margin account: money in and out (X35, X50, X55), its mode (X30), top-ups (X52) and offers (X44). */
+/** What an owner does with a margin account: money in and out (X35, X50, X55, X160), its mode (X30), top-ups (X52) and offers (X44). */
 
 import type { AccountId } from "../../../types/ids.ts";
 import { POSITION_UNITS_MIN, SHARE_UNITS_MIN } from "../limits.ts";
@@ -8,6 +8,7 @@ import { collateralValueOf, staleValueOf } from "./collateral.ts";
 import type { MarginError, Outcome } from "./context.ts";
 import { isDepositValid } from "./listing.ts";
 import { mulDivFloor } from "./numbers.ts";
+import { noteOutflow } from "./profits.ts";
 import { type Account, MODE, type Pool, STATUS } from "./records.ts";
 import type { Store } from "./store.ts";
 import { debtOf, equityOf, grossValueOf, positionsInitialOf } from "./valuation.ts";
@@ -29,18 +30,19 @@ export function deposit(store: Store, input: { readonly subaccount: number; read
 
 /** X69: `safeAccount` gets the money in place of the sender, and then no daily limit applies. */
 export function withdraw(store: Store, account: Account, grains: number, safeAccount?: AccountId): Outcome {
-  const { bank, emit, block, sender, markets } = store.context;
+  const { bank, emit, sender, markets } = store.context;
   const { pool } = account;
   const refusal = whyNotReleased(account, grains);
   if (refusal !== undefined) return refusal;
   const own = Math.min(grains, account.paidIn);
-  if (grains - own > allowanceOf(pool, block.timeMs) || grains > pool.held) return "allowanceUsedUp";
+  if (grains - own > allowanceOf(store, pool) || grains > pool.held) return "allowanceUsedUp";
   if (safeAccount === undefined) markets.countOutflow(account.slot, pool.asset, grains);
   bank.pay({ to: safeAccount ?? sender.id, ...amountOf(pool, grains) });
   changeHeld(store, pool, -grains);
   takeOut(store, account, grains);
   account.paidIn -= own;
   pool.allowance -= grains - own;
+  noteOutflow(store, account);
   emit.withdrawn({ ...store.keyOf(account), asset: pool.asset, grains });
   return "ok";
 }
@@ -57,6 +59,7 @@ export function move(store: Store, account: Account, { to, grains }: { readonly 
   takeOut(store, account, grains);
   account.paidIn -= own;
   addPaidIn(target, own);
+  noteOutflow(store, account);
   store.context.emit.moved({ ...store.keyOf(account), to, grains });
   return "ok";
 }
@@ -108,11 +111,11 @@ export function setBackstop(store: Store, account: Account, grains: number): Out
   return "ok";
 }
 
-/** X35, X50, X55. */
-export function withdrawableOf(account: Account, nowMs: number): number {
-  return account.isVault || hasUnknownMark(account)
+/** X35, X50, X55, X160. */
+export function withdrawableOf(store: Store, account: Account): number {
+  return account.isFund || account.isVault || hasUnknownMark(account)
     ? 0
-    : Math.min(releasableOf(account), account.paidIn + allowanceOf(account.pool, nowMs));
+    : Math.min(releasableOf(account), account.paidIn + allowanceOf(store, account.pool));
 }
 
 /** The slot of the sender's subaccount; 0 if there is none. */

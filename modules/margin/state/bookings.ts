@@ -60,8 +60,10 @@ export function endTrigger(store: Store, trigger: Trigger, why: "fired" | "cance
   store.context.emit.triggerEnded({ ...store.keyOf(account), why, id, market, sequence });
 }
 
-/** X55: what can be withdrawn now beyond what was paid in. */
-export function allowanceOf({ held, allowance, allowanceMs }: Pool, nowMs: number): number {
+/** X55: what can be withdrawn now beyond what was paid in. With X160 that is nothing. */
+export function allowanceOf({ context }: Store, { held, allowance, allowanceMs }: Pool): number {
+  if (context.changes.profitWaits) return 0;
+  const nowMs = context.block.timeMs;
   const capacity = Math.floor(held / 10);
   const elapsedMs = Math.max(0, Math.min(nowMs - allowanceMs, ALLOWANCE_REFILL_MS));
   return Math.min(capacity, allowance + mulDivFloor(capacity, elapsedMs, ALLOWANCE_REFILL_MS));
@@ -69,10 +71,12 @@ export function allowanceOf({ held, allowance, allowanceMs }: Pool, nowMs: numbe
 
 /** Books money that enters the module's account, or leaves it if `grains` is negative. */
 export function changeHeld(store: Store, pool: Pool, grains: number): void {
-  const { timeMs } = store.context.block;
+  const { block, changes } = store.context;
   store.editPool(pool);
-  pool.allowance = allowanceOf(pool, timeMs);
-  pool.allowanceMs = timeMs;
+  if (!changes.profitWaits) {
+    pool.allowance = allowanceOf(store, pool);
+    pool.allowanceMs = block.timeMs;
+  }
   pool.held += grains;
 }
 
@@ -83,9 +87,9 @@ export function payIn(store: Store, account: Account, grains: number): void {
   addPaidIn(account, grains);
 }
 
-/** The account is being edited. What was paid in and lost stays, so the sum needs a bound of its own. */
+/** The account is being edited. Under X55 what was paid in and lost stays, so the sum needs a bound of its own. */
 export function addPaidIn(account: Account, grains: number): void {
-  account.paidIn = Math.min(COST_MAX, account.paidIn + grains);
+  account.paidIn = Math.max(0, Math.min(COST_MAX, account.paidIn + grains));
 }
 
 /** Grains as an amount of the ledger. */

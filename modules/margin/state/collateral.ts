@@ -6,6 +6,8 @@ export interface CollateralPrice {
   readonly lotValue: number;
   /** `lotValue`, or the new one while the marks move (X45). */
   readonly watched: number;
+  /** X164: the part of `lotValue` that lies within the cap. */
+  readonly withinCap: () => number;
   /** It follows a valid index. */
   readonly isLive: boolean;
   /** BR13: it is a voucher whose bridge is stopped. */
@@ -15,10 +17,11 @@ export interface CollateralPrice {
 /** What an account has posted. It has at least one holding. */
 export interface Collateral {
   readonly rules: CollateralRules;
-  readonly holdings: readonly { readonly price: CollateralPrice; readonly lots: number }[];
+  /** `paidIn` is what the account's own `paidIn` has for the lots (X108). */
+  readonly holdings: readonly { readonly price: CollateralPrice; readonly lots: number; readonly paidIn: number }[];
 }
 
-/** What margin asks of the module that keeps collateral. Only `commitMoves`, `endSecond`, `seize` and `noteBorrowed` write. */
+/** What margin asks of the module that keeps collateral. Only `commitMoves`, `endSecond`, `seize`, `revalue` and `noteBorrowed` write. */
 export interface CollateralRules {
   /** Reads an account's collateral from the tables. */
   read(slot: number): Collateral | undefined;
@@ -32,6 +35,9 @@ export interface CollateralRules {
   endSecond(): void;
   /** X45: the lenders take all of an account's collateral, and pay it these grains. */
   seize(slot: number, grains: number): void;
+
+  /** X108: sets `paidIn` of an account's holdings to their values. Returns by how much that raised it, and has then edited the account. */
+  revalue(slot: number): number;
 
   /** X39: by how much the debts in an asset may still grow. */
   creditOf(asset: number): number;
@@ -47,8 +53,16 @@ export function collateralValueOf({ holdings }: Collateral, prices: "lotValue" |
   return value;
 }
 
-/** X110, BR13: the part of its value that backs no new risk, because it rests on an old index or cannot be redeemed. */
-export function staleValueOf({ holdings }: Collateral): number {
+/** X110, BR13, X164: the part of its value that backs no new risk, because it is unknown or lies beyond the cap. */
+export function staleValueOf(collateral: Collateral): number {
+  let value = unknownValueOf(collateral);
+  for (const { price, lots } of collateral.holdings)
+    if (price.isLive && !price.isSuspended()) value += lots * (price.lotValue - price.withinCap());
+  return value;
+}
+
+/** X110, BR13: the part of its value that rests on an old index or cannot be redeemed. */
+export function unknownValueOf({ holdings }: Collateral): number {
   let value = 0;
   for (const { price, lots } of holdings) if (!price.isLive || price.isSuspended()) value += lots * price.lotValue;
   return value;

@@ -7,6 +7,7 @@ import { addCash, changePosition } from "./bookings.ts";
 import { type Collateral, collateralValueOf, debtNeedOf, staleValueOf } from "./collateral.ts";
 import { isProductBelow, mulDivFloor, PPM } from "./numbers.ts";
 import { addOpen } from "./orders.ts";
+import { noteEquity } from "./profits.ts";
 import { type Account, type Contract, MODE, STATUS } from "./records.ts";
 import { NO_LEGS } from "./series.ts";
 import type { Store } from "./store.ts";
@@ -176,6 +177,7 @@ export class Fills {
     if ((flags & SENT) === 0) addOpen(store.openPosition(account, contract), flags, -size, open === size ? -1 : 0);
     changePosition(store, account, contract, side.isSell ? -size : size, price);
     addCash(store, account, -side.fee);
+    noteEquity(store, account, side.equityAfter(contract, size, price));
     if (!side.isForced || account.mode === MODE.fund) return;
     store.editPool(account.pool);
     account.pool.liquidated++;

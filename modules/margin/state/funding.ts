@@ -2,17 +2,24 @@
 
 import { MARKET_STATES } from "../../../types/markets/markets.ts";
 import { FUNDING_PERIOD_SECONDS, FUNDING_PPM_MAX, IMPACT_UNITS, INTEREST_CLAMP_PPM, INTEREST_PPM } from "../limits.ts";
+import type { ImpactReading } from "./impact.ts";
 import { PPM } from "./numbers.ts";
 import type { Contract, Price } from "./records.ts";
 import type { Store } from "./store.ts";
 
-/** The rate for 8 hours at a new mark. */
-export function fundingPpmOf(store: Store, contract: Contract, mark: number): number {
+interface Reading {
+  /** The new one. */
+  readonly mark: number;
+  readonly impact: ImpactReading;
+}
+
+/** The rate for 8 hours. */
+export function fundingPpmOf(store: Store, contract: Contract, reading: Reading): number {
   const { markets } = store.context;
   const state = markets.stateOf(contract.market);
   if (state === MARKET_STATES.cancelsOnly) return 0;
   const isContinuous = state === MARKET_STATES.open && !markets.isInAuction(contract.market);
-  return rateOfPremium(isContinuous ? premiumPpmOf(store, contract, mark) : 0);
+  return rateOfPremium(isContinuous ? premiumPpmOf(store, contract, reading) : 0);
 }
 
 export function rateOfPremium(premiumPpm: number): number {
@@ -32,11 +39,16 @@ export function priceAfter(
 /** In 2^-32 grains. */
 export const fundingSumOf = ({ whole, fraction }: Price): bigint => (BigInt(whole) << 32n) + BigInt(fraction);
 
-function premiumPpmOf(store: Store, { market, pool, listing }: Contract, mark: number): number {
-  const { markets } = store.context;
+function premiumPpmOf(store: Store, contract: Contract, { mark, impact }: Reading): number {
+  const { markets, changes } = store.context;
+  const { market, pool, listing } = contract;
   const lotValue = BigInt(mark * listing.tickValue);
   const lots = (BigInt(IMPACT_UNITS) * BigInt(pool.unit) + lotValue - 1n) / lotValue;
   const atMark = lots * BigInt(mark);
+  if (changes.restedFunding) {
+    const beyond = (isSell: boolean): bigint => impact.ticksBeyond(contract, { isSell, mark, lots: Number(lots) });
+    return Number((BigInt(PPM) * (beyond(false) - beyond(true))) / atMark);
+  }
   const sumOf = (isSell: boolean): bigint => {
     let missing = lots;
     let sum = 0n;

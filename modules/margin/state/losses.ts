@@ -8,6 +8,7 @@ import { addCash, changePosition, payIn } from "./bookings.ts";
 import { collateralValueOf } from "./collateral.ts";
 import { emitClosed } from "./events.ts";
 import { mulDivFloor, smallest } from "./numbers.ts";
+import { noteEquity } from "./profits.ts";
 import { type Account, type Contract, type Position, STATUS } from "./records.ts";
 import { SLOTS, type SlotSet } from "./slot_set.ts";
 import type { Store } from "./store.ts";
@@ -15,6 +16,9 @@ import { equityOf, rankOf, watchedEquityOf, worthOf } from "./valuation.ts";
 
 /** Ranks beyond h = ±1,024 are equal, which keeps a key exact. */
 const RANK_MAX = 2 ** 20;
+/** X163: returns count in steps of 2^-16, and those above 2,048 are equal, which keeps a key exact. */
+const RETURN_SCALE = 2 ** 16;
+const RETURN_MAX = 2 ** 27 - 1;
 
 /** X131: the positions that deleveraging may cut in one contract, and those left to this block. Below 0 the marks wait. */
 interface Cuts {
@@ -109,6 +113,7 @@ function passToFunds(store: Store, account: Account): void {
   const losses = positions.map(lossOf);
   const loss = sumOf(losses);
   passToLenders(account, loss);
+  noteEquity(store, account, 0);
   if (positions.length === 0) return;
   const equity = equityOf(account);
   const parts = losses.map((each) => (loss === 0 ? 0 : mulDivFloor(equity, each, loss)));
@@ -163,18 +168,16 @@ function deleveragePortfolio(store: Store, fund: Account, floor: number, cuts: C
   return positions.length > 0;
 }
 
-/** X46: closes a fund's position against the other side, which shares `spare`. X131: or as much of it as the largest holders have. */
+/** X46: closes a fund's position against the other side, which shares `spare`. X131: or as much of it as so many holders have. */
 function deleverage(store: Store, { account: fund, contract, size: held }: Position, spare: number, cuts: Cuts): void {
   if (cuts.left < 0) return;
   const { market, pool } = contract;
   const { mark } = contract.price;
   const sign = Math.sign(held);
   const total = Math.abs(held);
-  const sizeOf = (account: Account): number => Math.abs(account.positionIn(contract)?.size ?? 0);
-  const holders = largestOf(store.accountsAt(holdersOf(contract, ({ size }) => size * sign < 0)), sizeOf, cuts.max);
-  const sizes = Float64Array.from(holders, sizeOf);
-  const closed = Math.min(total, sumOf(sizes));
-  const shares = sharesOf(sizes, closed);
+  const choose = store.context.changes.rankedDeleveraging ? cutByRank : cutInProportion;
+  const { holders, shares } = choose(store, contract, { held, countMax: cuts.max });
+  const closed = sumOf(shares);
   cuts.left -= holders.length + (closed < total ? 1 : 0);
   store.context.work.charge(POSITION_WORK * holders.length);
   let paid = 0;
@@ -194,14 +197,41 @@ function deleverage(store: Store, { account: fund, contract, size: held }: Posit
   addCash(store, fund, -paid);
 }
 
-/** The `count` largest, and of equal ones the first. They keep their order. */
-function largestOf(accounts: Account[], sizeOf: (account: Account) => number, count: number): Account[] {
-  if (accounts.length <= count) return accounts;
-  const negated = Float64Array.from(accounts, (account) => -sizeOf(account));
-  const largest = smallest(negated, count);
-  const least = largest[count - 1] as number;
-  let forEqual = count - largest.indexOf(least);
-  return accounts.filter((_, index) => (negated[index] as number) < least || (negated[index] === least && forEqual-- > 0));
+/** `held` is the fund's position. */
+type Cutting = { readonly held: number; readonly countMax: number };
+/** The lots that each holder closes. */
+type Cut = { readonly holders: readonly Account[]; readonly shares: ArrayLike<number> & Iterable<number> };
+
+/** X163: whole positions, the highest return on equity first, and of equal ones the lower slot. */
+function cutByRank(store: Store, contract: Contract, { held, countMax }: Cutting): Cut {
+  const keys: number[] = [];
+  for (const position of contract.holders)
+    if (position.size * held < 0) keys.push((RETURN_MAX - returnOf(position)) * SLOTS + position.account.slot);
+  const [holders, shares]: [Account[], number[]] = [[], []];
+  let missing = Math.abs(held);
+  for (const key of smallest(keys, countMax)) {
+    if (missing === 0) break;
+    const account = store.accounts[key % SLOTS] as Account;
+    const lots = Math.min(missing, Math.abs((account.positionIn(contract) as Position).size));
+    holders.push(account);
+    shares.push(lots);
+    missing -= lots;
+  }
+  return { holders, shares };
+}
+
+/** Profit at the new mark over the account's equity, which is the rate of profit times the leverage. A trade with a friend can raise the
+ *  cost, so the gain of this move is the least that counts. */
+function returnOf({ account, contract: { price, watched }, size, cost }: Position): number {
+  const profit = Math.max(0, size * watched.lotValue - Math.sign(size) * cost, size * (watched.lotValue - price.lotValue));
+  return Math.min(RETURN_MAX, mulDivFloor(profit, RETURN_SCALE, Math.max(1, equityOf(account))));
+}
+
+/** X46 in revision 0. */
+function cutInProportion(store: Store, contract: Contract, { held }: Cutting): Cut {
+  const holders = store.accountsAt(holdersOf(contract, ({ size }) => size * held < 0));
+  const sizes = Float64Array.from(holders, (account) => Math.abs((account.positionIn(contract) as Position).size));
+  return { holders, shares: sharesOf(sizes, Math.abs(held)) };
 }
 
 /** Divides `total` in proportion to the sizes. The odd lots go to the largest, and of equal ones to the first. */

@@ -7,8 +7,10 @@ import { changePosition } from "./bookings.ts";
 import { advanceBreaker, tripBreaker } from "./breaker.ts";
 import { checkStep } from "./clearing.ts";
 import { fundingPpmOf, priceAfter } from "./funding.ts";
+import { ImpactReading } from "./impact.ts";
 import { absorbLosses, endOrders } from "./losses.ts";
 import { mulDivFloor } from "./numbers.ts";
+import { takeTurns } from "./profits.ts";
 import { type Account, type Contract, type Pool, type Price, STATUS } from "./records.ts";
 import type { Store } from "./store.ts";
 import { equityOf } from "./valuation.ts";
@@ -29,6 +31,7 @@ export function advanceSecond(store: Store): void {
   const second = Math.floor(block.timeMs / 1_000);
   const clock = store.clock();
   if (second <= clock.second && !clock.isWaiting) return;
+  takeTurns(store, { last: clock.second, second });
   const lastMs = 1_000 * clock.second;
   const contracts = store.contracts.filter(({ status }) => status !== STATUS.settling);
   for (const contract of contracts) {
@@ -37,7 +40,8 @@ export function advanceSecond(store: Store): void {
     if (Math.floor(block.timeMs / HOUR_MS) !== Math.floor(lastMs / HOUR_MS)) contract.floor = floorOf(equityOf(store.fundOf(contract)));
   }
   const marks = validMarksOf(store, contracts);
-  const moves = contracts.flatMap((contract) => moveOf(store, contract, { mark: marks.get(contract), lastMs }) ?? []);
+  const impact = new ImpactReading(store);
+  const moves = contracts.flatMap((contract) => moveOf(store, contract, { mark: marks.get(contract), lastMs, impact }) ?? []);
   const together = tryMoves(store, moves);
   const results = new Map(moves.map((move) => [move.contract, together === "failed" ? tryMoves(store, [move]) : together]));
   for (const contract of contracts) {
@@ -49,6 +53,7 @@ export function advanceSecond(store: Store): void {
   for (let due = Math.max(clock.second, second - GAP_MS / 1_000) + 1; due <= second; due++) settleIdle(store, due);
   tables.clock.put({}, { ...clock, second, isWaiting: [...results.values()].includes("waiting") });
   cancelOrdersOfUnsafe(store);
+  impact.endRefused();
 }
 
 /** X45: three quarters. */
@@ -85,7 +90,7 @@ function validMarksOf({ context, contracts: all }: Store, contracts: readonly Co
 function moveOf(
   store: Store,
   contract: Contract,
-  { mark, lastMs }: { readonly mark: number | undefined; readonly lastMs: number },
+  { mark, lastMs, impact }: { readonly mark: number | undefined; readonly lastMs: number; readonly impact: ImpactReading },
 ): Move | undefined {
   const { timeMs } = store.context.block;
   const hasGap = timeMs - lastMs >= GAP_MS || (mark !== undefined && timeMs - contract.validMs >= GAP_MS);
@@ -98,7 +103,7 @@ function moveOf(
     tripBreaker(store, contract, timeMs);
   }
   const seconds = contract.status === STATUS.live ? Math.floor(Math.min(timeMs - lastMs, GAP_MS) / 1_000) : 1;
-  const fundingPpm = fundingPpmOf(store, contract, mark);
+  const fundingPpm = fundingPpmOf(store, contract, { mark, impact });
   return { contract, fundingPpm, price: priceAfter(contract, { mark, fundingPpm, seconds }) };
 }
 

@@ -10,6 +10,7 @@ import { closeAccount, deposit, move, ownSlotOf, setBackstop, setMode, setTopUp,
 import { endTrigger } from "./bookings.ts";
 import type { MarginError, Outcome } from "./context.ts";
 import { collectFees, giveToFund, lowerCap, openContract, setTerms, settleContract } from "./listing.ts";
+import { freezeProfits, namesProfitTerms, setProfitWait } from "./profits.ts";
 import { type Account, type Contract, MODE, type Trigger } from "./records.ts";
 import type { Store } from "./store.ts";
 import { type FundSale, planFundSale, planTakeover, sellFromFund, type Takeover, takeOver } from "./takeovers.ts";
@@ -60,11 +61,17 @@ export function createOperations(store: Store): MarginHandlers["operations"] {
     ),
     giveToFund: handle("giveToFund", ({ market, grains }) => onto(contractOf(market), (contract) => giveToFund(store, contract, grains))),
     openContract: handle("openContract", (input) => (venue.isApproved() ? openContract(store, input) : "notApproved")),
-    setTerms: handle("setTerms", ({ market, ...terms }) => onto(approved(market), (contract) => setTerms(store, contract, terms))),
+    setTerms: handle("setTerms", ({ market, ...terms }) =>
+      namesProfitTerms(store, market)
+        ? setProfitWait(store, terms.capUnits)
+        : onto(approved(market), (contract) => setTerms(store, contract, terms)),
+    ),
     lowerCap: handle("lowerCap", ({ market, capUnits }) =>
-      onto(venue.isGuardian() || venue.isApproved() ? contractOf(market) : "notGuardian", (contract) =>
-        lowerCap(store, contract, capUnits),
-      ),
+      namesProfitTerms(store, market)
+        ? freezeProfits(store, capUnits)
+        : onto(venue.isGuardian() || venue.isApproved() ? contractOf(market) : "notGuardian", (contract) =>
+            lowerCap(store, contract, capUnits),
+          ),
     ),
     settleContract: handle("settleContract", ({ market }) => onto(approved(market), (contract) => settleContract(store, contract))),
     collectFees: handle("collectFees", ({ asset }) => collectFees(store, asset)),

@@ -13,6 +13,7 @@ import { collateralValueOf, debtKeepOf } from "./collateral.ts";
 import { fundingSumOf } from "./funding.ts";
 import { lowestOf } from "./liquidation.ts";
 import { PPM } from "./numbers.ts";
+import { profitTermsOf, releasesOf } from "./profits.ts";
 import { type Account, type Contract, MODE, type Position } from "./records.ts";
 import type { AccountKey, Store } from "./store.ts";
 import * as valuation from "./valuation.ts";
@@ -32,6 +33,13 @@ export function createQueries(store: Store): Queries {
   return {
     contracts: synced(() => ({ timeMs: block.timeMs, contracts: store.contracts.map((contract) => contractView(store, contract)) })),
     health: synced((key) => healthOf(store, key)),
+    withdrawals: synced(({ owner, subaccount }) => {
+      const account = store.accounts[store.context.markets.subaccountOf(owner, subaccount)];
+      if (account === undefined) return undefined;
+      const amounts = { withdrawable: withdrawableOf(store, account), releases: releasesOf(store, account) };
+      return { asset: account.pool.asset, ...amounts, ...profitTermsView(store) };
+    }),
+    profitTerms: synced(() => profitTermsView(store)),
     atRisk: synced((input) => atRisk(store, input)),
     takeovers: synced(({ count }) => {
       const { watch } = store;
@@ -50,11 +58,18 @@ export function createQueries(store: Store): Queries {
     totals: synced(() => {
       const assets = Array.from(store.pools.values(), (pool) => {
         const { asset, held, fees, liquidated, takenOver, bankrupt, fundPaid, deleveraged } = pool;
-        return { asset, held, fees, allowance: allowanceOf(pool, block.timeMs), liquidated, takenOver, bankrupt, fundPaid, deleveraged };
+        return { asset, held, fees, allowance: allowanceOf(store, pool), liquidated, takenOver, bankrupt, fundPaid, deleveraged };
       });
       return { accounts: tables.accounts.count - tables.funds.count, assets: assets.sort((left, right) => left.asset - right.asset) };
     }),
   };
+}
+
+function profitTermsView(store: Store): Output<"profitTerms"> {
+  const { changes, block } = store.context;
+  if (!changes.profitWaits) return { waitSeconds: 0, frozenUntilMs: 0 };
+  const { waitSeconds, frozenUntilMs } = profitTermsOf(store);
+  return { waitSeconds, frozenUntilMs: frozenUntilMs > block.timeMs ? frozenUntilMs : 0 };
 }
 
 function contractView(store: Store, contract: Contract): Output<"contracts">["contracts"][number] {
@@ -84,7 +99,7 @@ function contractView(store: Store, contract: Contract): Output<"contracts">["co
 }
 
 function healthOf(store: Store, { owner, subaccount }: AccountKey): Output<"health"> | undefined {
-  const { markets, block } = store.context;
+  const { markets } = store.context;
   const account = store.accounts[markets.subaccountOf(owner, subaccount)];
   if (account === undefined) return undefined;
   const { cash, paidIn, isCalled, topUpSource, topUpLimit } = account;
@@ -96,7 +111,7 @@ function healthOf(store: Store, { owner, subaccount }: AccountKey): Output<"heal
     value: valuation.grossValueOf(account),
     initial: Math.min(valuation.initialOf(account), Number.MAX_SAFE_INTEGER),
     maintenance: valuation.maintenanceOf(account),
-    withdrawable: account.mode === MODE.fund ? 0 : withdrawableOf(account, block.timeMs),
+    withdrawable: withdrawableOf(store, account),
     paidIn,
     isCalled,
     topUpSource,

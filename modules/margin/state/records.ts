@@ -4,6 +4,7 @@ import { readInteger, writeInteger } from "../../../ledger/bank/amounts.ts";
 import type { ValuesOf } from "../../../ledger/modules/interface.ts";
 import type { Layout } from "../../../types/modules/declaration.ts";
 import { margin } from "../api.ts";
+import { WAITING_TAG } from "../limits.ts";
 import type { Collateral } from "./collateral.ts";
 import { WORD } from "./numbers.ts";
 
@@ -221,6 +222,15 @@ export class Account implements Row {
   constructor(slot: number, pool: Pool) {
     this.slot = slot;
     this.pool = pool;
+  }
+
+  /** X160: the profit that its next turn releases. It shares a field with `forcedSecond`, so being chosen by X43 resets it. */
+  get waiting(): number {
+    return Math.max(0, this.forcedSecond - WAITING_TAG);
+  }
+
+  set waiting(grains: number) {
+    this.forcedSecond = grains === 0 ? 0 : WAITING_TAG + grains;
   }
 
   get isFund(): boolean {

@@ -29,6 +29,7 @@ export { emitClosed } from "./events.ts";
 export { isDepositValid, openFund } from "./listing.ts";
 export { endOrders, holdersOf } from "./losses.ts";
 export { isProductBelow, mulDivFloor, PPM, rateCeil } from "./numbers.ts";
+export { noteOutflow } from "./profits.ts";
 export type { Fill, Leg, NewPrice, Order, SeriesRules } from "./records.ts";
 export { Account, Contract, NO_PRICE, type Pool, type Position, type Price, STATUS, wordsOf } from "./records.ts";
 export { NO_LEGS } from "./series.ts";

@@ -8,6 +8,7 @@ import { debtNeedOf } from "./collateral.ts";
 import type { MarginError } from "./context.ts";
 import { emitClosed } from "./events.ts";
 import { mulDivFloor, PPM } from "./numbers.ts";
+import { noteOutflow } from "./profits.ts";
 import type { Account, Contract, Leg, Position } from "./records.ts";
 import type { Store } from "./store.ts";
 import {
@@ -82,6 +83,7 @@ export function takeOver(store: Store, { taker, account, legs, value, equity }: 
   store.context.markets.countOutflow(account.slot, account.pool.asset, Math.max(0, equity), { isForced: true });
   addCash(store, account, -equity);
   addCash(store, taker, equity);
+  noteOutflow(store, account);
   store.editPool(account.pool);
   account.pool.takenOver++;
   const { owner, subaccount } = store.keyOf(taker);

@@ -55,7 +55,7 @@ t.test("X131: bankrupt accounts pass to the fund over several blocks, the lowest
   t.equal(ownersOf(before.second({ [BTC]: 8_800 }), "positionClosed", "bankrupt").length, 3, "revision 0 has no limit");
 });
 
-t.test("X131, X46: deleveraging cuts the largest positions, a limited number in each block", async (t) => {
+t.test("X131, X46: deleveraging cuts a limited number of positions in each block", async (t) => {
   const crash = (revision: number, deleveragedMax: number): MarginWorld => {
     const world = new MarginWorld({ revision, jump: "10%", limits: { deleveragedMax } });
     world.open("dave", 404).open("alice", 5_000).open("bob", 5_000).open("carol", 5_000);
@@ -71,13 +71,16 @@ t.test("X131, X46: deleveraging cuts the largest positions, a limited number in 
   const cutOf = (block: Outcome): unknown[] => ownersOf(block, "positionClosed", "deleveraged");
   const world = crash(1, 2);
   world.addTwin();
-  t.same(cutOf(world.second({ [BTC]: 8_800 })), ["alice", "bob"].map(idOf), "the largest, and the first of two equal ones");
+  t.same(cutOf(world.second({ [BTC]: 8_800 })), ["bob", "alice"].map(idOf), "X163: the highest return, and the first of two equal ones");
   t.match(world.contract(), { mark: 9_600, status: "stale" });
   t.same(cutOf(world.run()), [idOf("carol")]);
   t.match(world.contract(), { mark: 8_800, status: "live" });
 
-  for (const whole of [crash(1, 3), crash(0, 1)]) {
-    t.same(cutOf(whole.second({ [BTC]: 8_800 })), ["alice", "bob", "carol"].map(idOf));
+  for (const [whole, names] of [
+    [crash(1, 3), ["bob", "alice", "carol"]],
+    [crash(0, 1), ["alice", "bob", "carol"]],
+  ] as const) {
+    t.same(cutOf(whole.second({ [BTC]: 8_800 })), names.map(idOf));
     t.match(whole.contract(), { mark: 8_800, status: "live" });
   }
 });

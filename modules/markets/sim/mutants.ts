@@ -137,8 +137,8 @@ const BUGS: readonly MarketsMutant[] = [
   {
     name: "trades-past-its-time",
     rule: "X26",
-    file: STEP,
-    find: "    if (tillMs !== 0 && tillMs <= this.timeMs) return GONE_REASONS.time;\n",
+    file: "modules/markets/state/resting_orders.ts",
+    find: "  if (tillMs !== 0 && tillMs <= step.timeMs) return GONE_REASONS.time;\n",
     replace: "",
     what: "An order whose time is over still trades.",
     also: [{ file: BLOCK, find: "      orders.end(slot, GONE_REASONS.time);\n", replace: "" }],

@@ -207,8 +207,8 @@ export const BUGS_OF_VERSION_2: readonly Omit<Mutant, "class">[] = [
   {
     name: "marked-orders-trade",
     rule: "X76",
-    file: STEP,
-    find: "    if (marks.isMarked(resting)) return GONE_REASONS.cancelled;\n",
+    file: "modules/markets/state/resting_orders.ts",
+    find: "  if (marks.isMarked(resting)) return GONE_REASONS.cancelled;\n",
     replace: "",
     what: "A taker beats a cancelAll that only marked.",
   },

@@ -118,6 +118,8 @@ export const ORDER = {
   reason: 11,
   tillMs: 12,
   place: 14,
+  /** X162: in a contract market, the time at which it got its `place`. */
+  restedMs: 16,
   ...POOLED,
   keyWords: 3,
 } as const;

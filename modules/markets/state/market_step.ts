@@ -11,13 +11,13 @@ import { SENT_ORDER_ID_FIRST } from "../../../types/markets/markets.ts";
 import type { Writable } from "../../../types/writable.ts";
 import type { EventLog } from "./event_log.ts";
 import { FEE_PERIOD_MS, feeOf } from "./fee_schedule.ts";
-import { SURVIVES_PAUSE } from "./guarded.ts";
 import { mulDivFloor, PPM } from "./integers.ts";
 import { StepListener } from "./listener.ts";
-import { MARKET, MARKET_ASSET, MARKETS_META, ORDER, STATUS, SUBACCOUNT } from "./market_layout.ts";
+import { MARKET, MARKET_ASSET, MARKETS_META, ORDER, STATUS } from "./market_layout.ts";
 import type { MarketsState } from "./markets_state.ts";
 import type { OrderBook } from "./order_book.ts";
 import { Band, TradedPrices } from "./reference.ts";
+import { whyDead } from "./resting_orders.ts";
 import { Room } from "./room.ts";
 import { CANCEL, type Clearing, ORDER_FLAGS, type Trade, VERDICT } from "./service.ts";
 
@@ -105,6 +105,7 @@ export class MarketStep {
     const place = readInteger(meta.words, MARKETS_META.place);
     writeInteger(meta.words, MARKETS_META.place, place + 1);
     writeInteger(words, at + ORDER.place, place);
+    if (this.clearing !== undefined && this.state.changes.restedFunding) writeInteger(words, at + ORDER.restedMs, this.timeMs);
     words[at + ORDER.status] = STATUS.open;
     this.book.add(order, this.market, this.isSell(order), words[at + ORDER.price] as number, words[at + ORDER.size] as number);
     this.log.rested(order);
@@ -162,16 +163,7 @@ export class MarketStep {
 
   /** Why a resting order is cancelled instead of trading (X18, X26, X76); undefined: it may trade. */
   whyDead(resting: number): number | undefined {
-    const { orders, subaccounts, marks } = this.state;
-    if (marks.isMarked(resting)) return GONE_REASONS.cancelled;
-    const tillMs = orders.records.getInteger(resting, ORDER.tillMs);
-    if (tillMs !== 0 && tillMs <= this.timeMs) return GONE_REASONS.time;
-    const subaccount = orders.records.get(resting, ORDER.subaccount);
-    const isPaused = this.listener.isOn && subaccounts.getInteger(subaccount, SUBACCOUNT.pausedTillMs) > this.timeMs;
-    if (isPaused && (this.flagsOf(resting) & SURVIVES_PAUSE) === 0) return GONE_REASONS.paused;
-    const silentAfter = subaccounts.getInteger(subaccount, SUBACCOUNT.cancelAfter);
-    const isSilent = silentAfter !== 0 && silentAfter < this.height;
-    return isSilent && (this.flagsOf(resting) & ORDER_FLAGS.forced) === 0 ? GONE_REASONS.silence : undefined;
+    return whyDead(this.state, resting, this);
   }
 
   /** X73: whether an order is worth less than the least order at this price. Never in version 1. */

@@ -34,7 +34,8 @@ import { isInAuction, setAuction, setMarketState } from "./market_mode.ts";
 import { endMarketOrders } from "./market_orders.ts";
 import type { MarketsState } from "./markets_state.ts";
 import { MarketParty } from "./party.ts";
-import type { FillListener, Guarding, MarketsService, ShardsService } from "./service.ts";
+import { restingOrdersOf } from "./resting_orders.ts";
+import type { FillListener, Guarding, MarketsService, RestingOrder, ShardsService } from "./service.ts";
 import { addMarket, hasMarketRoom } from "./venue_executor.ts";
 
 export interface ServiceParts {
@@ -148,6 +149,12 @@ export class ModuleService implements MarketsService {
 
   sizeAt(market: number, isSell: boolean, price: number): number {
     return this.#state.book.totalAt(this.#read(market), isSell, price).size;
+  }
+
+  restingOrders(market: number, isSell: boolean): Iterable<RestingOrder> {
+    const { declared } = this.#parts;
+    const callee = declared.calleeOf<FillListener>(LISTENER);
+    return restingOrdersOf(this.#state, { market: this.#own(market), isSell }, { block: declared.block, callee });
   }
 
   findSubaccount(owner: Uint32Array, at: number, number: number): number {

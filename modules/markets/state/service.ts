@@ -35,6 +35,20 @@ export interface Trade {
   weight: number;
 }
 
+/** X162: an order in the book of a contract market. */
+export interface RestingOrder {
+  readonly subaccount: number;
+  readonly flags: number;
+  readonly price: number;
+  readonly size: number;
+  /** When it got its time priority; 0: before revision 1. */
+  readonly restedMs: number;
+  /** It has ended, or a taker would end it: it is cancelled, expired or paused. */
+  readonly isDead: boolean;
+  /** X120: whether the listener would let its subaccount trade so many lots at its price. */
+  isAllowed(size: number): boolean;
+}
+
 /** Sends an `immediateOrCancel` order and returns the lots that it traded. In an auction it joins the others, and the result is 0. `flags`
  *  may have `sell` and `reduceOnly`. `id` is below 2^51, and events show SENT_ORDER_ID_FIRST + `id`. The order needs no least value and no
  *  room, and passes neither `accept` nor `reserve` nor `release`. */
@@ -247,6 +261,8 @@ export interface MarketsService {
   best(market: number, isSell: boolean): number;
   worse(market: number, isSell: boolean, price: number): number;
   sizeAt(market: number, isSell: boolean, price: number): number;
+  /** X162: a side of one of the caller's markets, the best order first. Only before the block's transactions. The caller bounds the work. */
+  restingOrders(market: number, isSell: boolean): Iterable<RestingOrder>;
 
   /** The slot of a subaccount; 0 if there is none. The owner's id is the eight words from `at`. */
   findSubaccount(owner: Uint32Array, at: number, number: number): number;

@@ -4,7 +4,7 @@ import type { ValuesOf } from "../../../ledger/modules/interface.ts";
 import { MARKET_CODES } from "../../../types/markets/codes.ts";
 import { TENOR_DAYS_MAX, VAULT_BATCH_MS_MIN, VAULT_UNITS_MIN } from "../../../types/options/series.ts";
 import type { Account, Fill, Order, Pool } from "../../margin/state/service.ts";
-import { addCash, mulDivFloor, openAccount, ownSlotOf, STATUS, takeOut, whyNotReleased } from "../../margin/state/service.ts";
+import { addCash, mulDivFloor, noteOutflow, openAccount, ownSlotOf, STATUS, takeOut, whyNotReleased } from "../../margin/state/service.ts";
 import { ORDER_FLAGS } from "../../markets/state/service.ts";
 import type { options } from "../api.ts";
 import { DAY_MS, SHARES_MAX } from "../limits.ts";
@@ -174,6 +174,7 @@ function changeShares(
   context.markets.countOutflow(own.slot, own.pool.asset, Math.abs(grains));
   takeOut(store, own, grains);
   addCash(store, account, grains);
+  noteOutflow(store, own);
   tables.vaultTerms.put({ vault }, { ...terms, shares: terms.shares + shares });
   if (held === 0) tables.shares.delete(key);
   else tables.shares.put(key, { shares: held });

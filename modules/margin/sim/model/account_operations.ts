@@ -3,6 +3,7 @@
 import { descending, mayHold, min, spareOf } from "./amounts.ts";
 import { addHeld, allowanceOf, HELD_END, moveCash, payIn } from "./changes.ts";
 import { strengthOf } from "./liquidation.ts";
+import { noteLoss } from "./profits.ts";
 import type { Account, Input, Model, Pool, Result } from "./store.ts";
 
 type Refusal = Exclude<Result, "ok">;
@@ -75,11 +76,12 @@ export function withdraw(model: Model, account: Account, { grains }: Input<"with
   const error = findOutflowError(model, account, grains);
   if (error !== undefined) return error;
   const own = min(grains, account.paidIn);
-  if (grains - own > allowanceOf(pool, context.block.timeMs)) return "allowanceUsedUp";
+  if (grains - own > (context.changes.profitWaits ? 0n : allowanceOf(pool, context.block.timeMs))) return "allowanceUsedUp";
   if (grains > own) model.reach("X55 from the allowance");
   addHeld(model, pool, -grains);
   store.set(pool, { allowance: pool.allowance - (grains - own) });
   store.set(account, { cash: account.cash - grains, paidIn: account.paidIn - own });
+  noteLoss(model, account);
   context.bank.pay({ to: id.owner, asset: pool.asset, amount: grains * pool.grain });
   context.emit.withdrawn({ ...id, asset: pool.asset, grains });
   return "ok";
@@ -94,6 +96,7 @@ export function move(model: Model, from: Account, { subaccount, to: number, grai
   moveCash(model, { from, to }, grains);
   model.store.set(from, { paidIn: from.paidIn - own });
   model.store.set(to, { paidIn: min(2n ** 52n, to.paidIn + own) });
+  noteLoss(model, from);
   model.context.emit.moved({ ...from.id, to: number, grains });
   return "ok";
 }

@@ -90,8 +90,15 @@ export const SERIES_BRANCHES = [
 export const BRANCHES_OF_TURNS = [
   "X131 bankruptcies go on",
   "X131 deleveraging goes on",
-  "X131 only the largest are deleveraged",
   "X132 settling waits for orders",
+  "X160 a loss lowers what can leave",
+  "X160 profit released",
+  "X161 frozen turn",
+  "X162 order counts",
+  "X162 order could not trade",
+  "X162 order has not rested",
+  "X162 work runs out",
+  "X163 lower returns stay",
 ] as const;
 
 export type Branch = (typeof BRANCHES | typeof SERIES_BRANCHES | typeof BRANCHES_OF_TURNS)[number];

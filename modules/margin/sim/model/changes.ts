@@ -104,7 +104,8 @@ export function allowanceOf({ held, allowance, allowanceMs }: Pool, timeMs: numb
 
 export function addHeld({ store, context }: Model, pool: Pool, grains: bigint): void {
   const { timeMs } = context.block;
-  store.set(pool, { allowance: allowanceOf(pool, timeMs), allowanceMs: BigInt(timeMs), held: pool.held + grains });
+  if (!context.changes.profitWaits) store.set(pool, { allowance: allowanceOf(pool, timeMs), allowanceMs: BigInt(timeMs) });
+  store.set(pool, { held: pool.held + grains });
 }
 
 export function payIn(model: Model, account: Account, grains: bigint): void {

@@ -76,6 +76,8 @@ export function createMarginModel(limits: MarginLimits, reach: (name: string) =>
       queries: {
         contracts: unanswered,
         health: unanswered,
+        withdrawals: unanswered,
+        profitTerms: unanswered,
         atRisk: unanswered,
         takeovers: unanswered,
         backstops: unanswered,
@@ -88,6 +90,7 @@ export function createMarginModel(limits: MarginLimits, reach: (name: string) =>
       activate: () => venue.activate(model),
       beginBlock() {
         store.clearJournal();
+        store.hasAllowance = !context.changes.profitWaits;
         beginBlock(model);
       },
     };

@@ -2,6 +2,7 @@
 
 import { aboveFloorOf, abs, descending, equityOf, maintenanceOf, max, min, positionOf, sum, worthOf } from "./amounts.ts";
 import { change, endOrders, HELD_END, moveCash, passToFund, payIn, reportClosed } from "./changes.ts";
+import { noteLoss } from "./profits.ts";
 import type { Account, Contract, Model, Position, Prices, PricesOf } from "./store.ts";
 
 export interface Move extends Prices {
@@ -74,6 +75,7 @@ function passToFunds(model: Model, account: Account, next: PricesOf): void {
   const { pool } = account;
   endOrders(model, account);
   const equity = equityOf(account);
+  noteLoss(model, account, 0n);
   model.store.set(pool, { bankrupt: pool.bankrupt + 1n, fundPaid: pool.fundPaid - equityOf(account, next) });
   const losses = account.positions
     .filter(({ size }) => size !== 0n)
@@ -98,31 +100,28 @@ function deleverageFund(model: Model, perpetual: Contract, next: PricesOf, cuts:
   const positions = atRiskOf(perpetual.fund);
   const [spare, loss] = [aboveFloorOf(perpetual), sum(positions, (position) => lossOf(position, next))];
   for (const position of positions) {
-    if (cuts.count <= cuts.max) deleverage(model, position.contract, (spare * lossOf(position, next)) / loss, cuts);
+    if (cuts.count <= cuts.max)
+      deleverage(model, position.contract, { spare: (spare * lossOf(position, next)) / loss, next: next(position.contract) }, cuts);
   }
 }
 
-function deleverage(model: Model, contract: Contract, spare: bigint, cuts: Cuts): void {
+function deleverage(model: Model, contract: Contract, { spare, next }: { spare: bigint; next: Prices }, cuts: Cuts): void {
   const { fund, mark, pool } = contract;
   const { size } = positionOf(fund, contract);
   const direction = size > 0n ? 1n : -1n;
   const all = model.store.traders
     .map((account) => ({ account, lots: -direction * positionOf(account, contract).size }))
     .filter(({ lots }) => lots > 0n);
-  const largest = new Set(all.toSorted((left, right) => descending(left.lots, right.lots)).slice(0, cuts.max));
-  const holders = all.filter((holder) => largest.has(holder));
-  const total = sum(holders, ({ lots }) => lots);
-  const closed = min(abs(size), total);
+  const holders = model.context.changes.rankedDeleveraging
+    ? cutByRank(model, all, { contract, next, lots: abs(size), count: cuts.max })
+    : cutInProportion(model, all, abs(size));
+  const closed = sum(holders, ({ lots }) => lots);
   cuts.count += holders.length + (closed < abs(size) ? 1 : 0);
-  if (holders.length < all.length) model.reach("X131 only the largest are deleveraged");
   if (closed < abs(size)) model.reach("X131 deleveraging goes on");
-  const shareOf = ({ lots }: { readonly lots: bigint }): bigint => (lots * closed) / total;
-  const odd = holders.toSorted((left, right) => descending(left.lots, right.lots)).slice(0, Number(closed - sum(holders, shareOf)));
   if (contract.series !== undefined) model.reach("X99 series deleveraged");
-  if (odd.length > 0) model.reach("X46 odd lots");
   if (spare >= abs(size)) model.reach("X46 fund pays");
   for (const holder of holders) {
-    const lots = shareOf(holder) + (odd.includes(holder) ? 1n : 0n);
+    const { lots } = holder;
     if (lots === 0n) continue;
     const grains = (spare * lots) / abs(size);
     change(model, holder.account, contract, { lots: direction * lots, price: mark });
@@ -131,4 +130,39 @@ function deleverage(model: Model, contract: Contract, spare: bigint, cuts: Cuts)
     model.store.set(pool, { deleveraged: pool.deleveraged + 1n });
   }
   change(model, fund, contract, { lots: -direction * closed, price: mark });
+}
+
+interface Holder {
+  readonly account: Account;
+  readonly lots: bigint;
+}
+
+/** X163: returns the lots that each closes. */
+function cutByRank(
+  model: Model,
+  all: readonly Holder[],
+  given: { contract: Contract; next: Prices; lots: bigint; count: number },
+): Holder[] {
+  const { contract, next } = given;
+  const returnOf = ({ account }: Holder): bigint => {
+    const { size, cost } = positionOf(account, contract);
+    const value = size * next.mark * contract.tickValue;
+    const profit = max(0n, value - min(size > 0n ? cost : -cost, size * contract.mark * contract.tickValue));
+    return min(2n ** 27n - 1n, (65_536n * profit) / max(1n, equityOf(account)));
+  };
+  const cut: Holder[] = [];
+  for (const { account, lots } of all.toSorted((left, right) => descending(returnOf(left), returnOf(right))).slice(0, given.count)) {
+    const missing = given.lots - sum(cut, (each) => each.lots);
+    if (missing > 0n) cut.push({ account, lots: min(lots, missing) });
+  }
+  if (cut.length < all.length) model.reach("X163 lower returns stay");
+  return cut;
+}
+
+function cutInProportion(model: Model, all: readonly Holder[], closed: bigint): Holder[] {
+  const total = sum(all, ({ lots }) => lots);
+  const shareOf = ({ lots }: Holder): bigint => (lots * closed) / total;
+  const odd = all.toSorted((left, right) => descending(left.lots, right.lots)).slice(0, Number(closed - sum(all, shareOf)));
+  if (odd.length > 0) model.reach("X46 odd lots");
+  return all.map((holder) => ({ ...holder, lots: shareOf(holder) + (odd.includes(holder) ? 1n : 0n) }));
 }

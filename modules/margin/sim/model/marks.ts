@@ -1,6 +1,7 @@
 /** The model's work before the transactions of a block: marks and funding (X31, X32, X41, X50, X90), gaps (X42), the circuit breaker (X65),
  *  settling (X29) and collateral calls (X52). The numbers of steps are those of EXACTLY.md. */
 
+import { GONE_REASONS } from "../../../../types/markets/market_event.ts";
 import { MARKET_STATES } from "../../../../types/markets/markets.ts";
 import {
   activePositionsOf,
@@ -16,7 +17,9 @@ import {
   sum,
 } from "./amounts.ts";
 import { change, endOrders, endTrigger, passToFund } from "./changes.ts";
+import { premiumTicksOf, type Reading } from "./impact.ts";
 import { type Move, moveMarks } from "./losses.ts";
+import { takeTurns } from "./profits.ts";
 import type { Contract, Model, Position } from "./store.ts";
 
 const MINUTE_MS = 60_000;
@@ -35,6 +38,8 @@ export function beginBlock(model: Model): void {
 function beginSecond(model: Model, second: number): void {
   const { store, context } = model;
   const contracts = store.contracts.filter(({ status }) => status !== "settling");
+  takeTurns(model, second);
+  const reading: Reading = { shared: model.limits.impactSharedWork, ending: [] };
   for (const contract of contracts) turnClock(model, contract, second);
   const marks = validMarksOf(model, contracts);
   const moves = new Map<Contract, Move>();
@@ -47,7 +52,7 @@ function beginSecond(model: Model, second: number): void {
       store.set(contract, { graceUntilMs: 0 });
       tripBreaker(model, contract, second);
     }
-    moves.set(contract, moveOf(model, contract, mark, contract.status === "live" ? Math.min(30, second - store.second) : 1));
+    moves.set(contract, moveOf(model, contract, { mark, reading }, contract.status === "live" ? Math.min(30, second - store.second) : 1));
   }
   const hasMoved = moveMarks(model, moves);
   settleIdle(model, second);
@@ -65,6 +70,7 @@ function beginSecond(model: Model, second: number): void {
     model.reach("X43 orders cancelled");
     endOrders(model, account);
   }
+  for (const { slot, market } of reading.ending) context.markets.endOrders(slot, market, GONE_REASONS.money);
 }
 
 /** X90. */
@@ -145,7 +151,7 @@ function noteGap(model: Model, contract: Contract, isValid: boolean): void {
 }
 
 /** X32. */
-function moveOf(model: Model, contract: Contract, mark: bigint, seconds: number): Move {
+function moveOf(model: Model, contract: Contract, { mark, reading }: { mark: bigint; reading: Reading }, seconds: number): Move {
   const { markets } = model.context;
   const { market, tickValue, pool } = contract;
   const state = markets.stateOf(market);
@@ -157,7 +163,11 @@ function moveOf(model: Model, contract: Contract, mark: bigint, seconds: number)
   const atMark = lots * mark;
   const hasBook = state === MARKET_STATES.open && !markets.isInAuction(market);
   const impactOf = (isSell: boolean): bigint => (hasBook ? priceSumOf(model, { market, isSell, lots }) : undefined) ?? atMark;
-  const premium = (MILLION * (max(0n, impactOf(false) - atMark) - max(0n, atMark - impactOf(true)))) / atMark;
+  const ticksOf = (isSell: boolean): bigint => {
+    if (model.context.changes.restedFunding) return hasBook ? premiumTicksOf(model, contract, { mark, isSell, reading }) : 0n;
+    return (isSell ? min : max)(0n, impactOf(isSell) - atMark);
+  };
+  const premium = (MILLION * (ticksOf(false) + ticksOf(true))) / atMark;
   const clamp = (value: bigint, bound: bigint): bigint => max(-bound, min(bound, value));
   const fundingPpm = clamp(premium + clamp(100n - premium, 500n), 80_000n);
   if (fundingPpm !== 100n) model.reach(fundingPpm > 0n ? "X32 premium" : "X32 discount");

@@ -6,6 +6,7 @@ import { CANCEL, type Clearing, ORDER_FLAGS, type Trade } from "../../../markets
 import * as amounts from "./amounts.ts";
 import { equityOf, MILLION, maintenanceOf, max, min, needOf, positionOf, reducibleOf, sum, worstOf } from "./amounts.ts";
 import { change, credit, putPosition } from "./changes.ts";
+import { noteLoss } from "./profits.ts";
 import type { Account, Contract, Model, Position, SeriesRules } from "./store.ts";
 
 /** One side of an order or a trade. */
@@ -220,10 +221,12 @@ function fill(model: Model, trade: Trade, parties: readonly [Party, Party]): voi
   const { contract } = buyer;
   const [size, price] = [BigInt(trade.size), BigInt(trade.price)];
   const [buyerFee, sellerFee] = feesOf(parties, { size, price }, trade.taker);
+  const equities = parties.map((party) => equityAfter(party, { size, price }));
   for (const [party, fee, open] of [[buyer, buyerFee, trade.buyerOpen] as const, [seller, sellerFee, trade.sellerOpen] as const]) {
     change(model, party.account, contract, { lots: party.direction * size, price });
     addOpen(model, party, -size, open === trade.size ? -1 : 0);
     credit(model, party.account, -fee);
+    noteLoss(model, party.account, equities[party === buyer ? 0 : 1]);
     if (fee < 0n) model.reach("X91 rebate");
     if (has(party, "triggered")) model.reach("X70 trigger trades");
     if (has(party, "forced")) model.reach(party.account.mode === "fund" ? "X45 fund trades on the book" : "X43 forced fill");

@@ -66,17 +66,23 @@ function markRowOf(contract: Contract, accounts: readonly Account[]): Values {
   };
 }
 
-/** X35, X50, X55. */
-export function withdrawableOf(account: Account, timeMs: number): bigint {
+/** X35, X50, X55, X160. */
+export function withdrawableOf({ hasAllowance }: Store, account: Account, timeMs: number): bigint {
   return account.isVault || holdsUnpriced(account)
     ? 0n
-    : max(0n, min(spareOf(account), account.paidIn + allowanceOf(account.pool, timeMs)));
+    : max(0n, min(spareOf(account), account.paidIn + (hasAllowance ? allowanceOf(account.pool, timeMs) : 0n)));
 }
 
-export function healthOf(account: Account, timeMs: number): Readonly<Record<string, bigint>> {
+export function healthOf(store: Store, account: Account, timeMs: number): Readonly<Record<string, bigint>> {
   const { cash } = account;
   const margins = { initial: initialOf(account), maintenance: maintenanceOf(account) };
-  return { cash, equity: equityOf(account), value: grossValueOf(account), ...margins, withdrawable: withdrawableOf(account, timeMs) };
+  return {
+    cash,
+    equity: equityOf(account),
+    value: grossValueOf(account),
+    ...margins,
+    withdrawable: withdrawableOf(store, account, timeMs),
+  };
 }
 
 /** Whether the account is below maintenance margin if this one mark moves. */

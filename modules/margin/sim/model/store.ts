@@ -163,6 +163,8 @@ export class Store {
   readonly second: number = 0;
   readonly sequence: number = 0;
   readonly isWaiting: boolean = false;
+  /** X55 holds, and not X160. */
+  hasAllowance = true;
   /** The undo log of the ledger that runs the model. */
   log: Context["undo"] | undefined;
   #journal: { readonly row: object; readonly before: object }[] = [];

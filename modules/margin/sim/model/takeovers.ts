@@ -3,6 +3,7 @@
 import * as amounts from "./amounts.ts";
 import { abs, equityOf, MILLION, maintenanceOf, min, positionOf, sum, withLots } from "./amounts.ts";
 import { change, moveCash, reportClosed, sideOf } from "./changes.ts";
+import { noteLoss } from "./profits.ts";
 import type { Account, Contract, Model, Result } from "./store.ts";
 
 /** The value at the marks that was taken, or why nothing was. */
@@ -45,6 +46,7 @@ export function takeOver(
     reportTaken(model, taker, part, contract.mark);
   }
   moveCash(model, { from: target, to: taker }, equity);
+  noteLoss(model, target);
   model.store.set(pool, { takenOver: pool.takenOver + 1n });
   model.context.emit.takenOver({ ...target.id, takerSubaccount: taker.id.subaccount, taker: taker.id.owner, value, equity });
   return value;

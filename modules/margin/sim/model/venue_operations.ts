@@ -1,11 +1,12 @@
 /** The model's operations on contracts and funds: listing, terms and settling (X29, X36, X90), gifts (X45) and the venue's fees (X91). */
 
-import { parseContractList } from "../../../../types/margin/contracts.ts";
+import { PROFIT_TERMS, parseContractList } from "../../../../types/margin/contracts.ts";
 import { GONE_REASONS } from "../../../../types/markets/market_event.ts";
 import { MARKET_STATES } from "../../../../types/markets/markets.ts";
 import { addAccount } from "./account_operations.ts";
 import { positionOf, sum } from "./amounts.ts";
 import { addHeld, credit, HELD_END, putPosition } from "./changes.ts";
+import { freeze, setWait } from "./profits.ts";
 import type { Account, Contract, Input, Model, Pool, Result, Terms } from "./store.ts";
 
 /** Opens the contracts of a plan. Throws if one is refused. */
@@ -108,6 +109,7 @@ function putTerms({ store, context }: Model, contract: Contract, terms: Terms): 
 
 export function setTerms(model: Model, { market, ...terms }: Input<"setTerms">): Result {
   if (!model.context.venue.isApproved()) return "notApproved";
+  if (market === PROFIT_TERMS && model.context.changes.profitWaits) return setWait(model, terms.capUnits);
   const contract = model.store.contractOf(market);
   if (contract === undefined) return "contractNotFound";
   return areTermsValid(model, contract, terms) ? putTerms(model, contract, terms) : "badTerms";
@@ -116,6 +118,7 @@ export function setTerms(model: Model, { market, ...terms }: Input<"setTerms">):
 export function lowerCap(model: Model, { market, capUnits }: Input<"lowerCap">): Result {
   const { venue, api } = model.context;
   if (!venue.isApproved() && !venue.isGuardian()) return "notGuardian";
+  if (market === PROFIT_TERMS && model.context.changes.profitWaits) return freeze(model, capUnits);
   const contract = model.store.contractOf(market);
   if (contract === undefined) return "contractNotFound";
   if (capUnits >= contract.terms.capUnits) return "badTerms";

@@ -4,6 +4,7 @@ import { MARKET_CODES } from "../../../../types/markets/codes.ts";
 import { findOutflowError, open } from "../../../margin/sim/model/account_operations.ts";
 import { divideUp, forwardOf, sum } from "../../../margin/sim/model/amounts.ts";
 import { moveCash } from "../../../margin/sim/model/changes.ts";
+import { noteLoss } from "../../../margin/sim/model/profits.ts";
 import type { Account, Contract, Pool, Position } from "../../../margin/sim/model/store.ts";
 import { type Input, intrinsicOf, type Model, type Result, termsOf, type Vault } from "./store.ts";
 
@@ -124,6 +125,7 @@ function whileIdle(model: Model, input: Record<"subaccount" | "vault", number>, 
 function trade({ margin, context }: Model, vault: Vault, own: Account, { grains, shares }: Record<"grains" | "shares", bigint>): Result {
   const held = new Map(vault.holders).set(own.id.owner, (vault.holders.get(own.id.owner) ?? 0n) + shares);
   moveCash(margin, { from: own, to: vault.account }, grains);
+  noteLoss(margin, own);
   margin.store.set(vault, { shares: vault.shares + shares, holders: new Map([...held].filter(([, count]) => count > 0n)) });
   const emit = shares > 0n ? context.emit.vaultJoined : context.emit.vaultLeft;
   emit({ vault: vault.vault, ...own.id, grains: Math.abs(Number(grains)), shares: Math.abs(Number(shares)) });

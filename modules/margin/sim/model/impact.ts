@@ -1,0 +1,47 @@
+/** The orders that set the premium in the model (X162). */
+
+import { divideUp, rulesOf } from "./amounts.ts";
+import { orderRules } from "./orders.ts";
+import type { Account, Contract, Model } from "./store.ts";
+
+/** Of one second: the shared work that is left, and whose orders end. */
+export interface Reading {
+  shared: number;
+  readonly ending: { readonly slot: number; readonly market: number }[];
+}
+
+/** The sum, over the best lots that count, of how far they lie beyond the mark. Negative for asks. */
+export function premiumTicksOf(model: Model, contract: Contract, given: { mark: bigint; isSell: boolean; reading: Reading }): bigint {
+  const { context, limits, store } = model;
+  const { market, tickValue, pool } = contract;
+  const { mark, isSell, reading } = given;
+  const orders = [...context.markets.restingOrders(market, isSell)].filter(({ price }) => (isSell ? price < mark : price > mark));
+  const counted: { readonly slot: number; readonly lots: number; readonly price: number; readonly isCut: boolean }[] = [];
+  const lotsOf = (found: typeof counted): number => found.reduce((total, { lots }) => total + lots, 0);
+  const wanted = Number(divideUp(10_000n * pool.unit, mark * tickValue));
+  let work = 0;
+  for (const order of orders) {
+    const { subaccount: slot, price, size } = order;
+    if (lotsOf(counted) === wanted) break;
+    if (work >= reading.shared + limits.impactOwnWork) {
+      model.reach("X162 work runs out");
+      reading.ending.push(...counted.filter(({ isCut }) => isCut).map((each) => ({ slot: each.slot, market })));
+      break;
+    }
+    work += 1;
+    const own = counted.filter((each) => each.slot === slot);
+    const isSmall = BigInt(size) * BigInt(price) * tickValue < BigInt(context.markets.parameters.orderUnitsMin) * pool.unit;
+    const isFresh = order.restedMs + 1_000 > context.block.timeMs;
+    if (isFresh) model.reach("X162 order has not rested");
+    if (order.isDead || isFresh || isSmall || own.some(({ isCut }) => isCut)) continue;
+    const account = store.accountAt(slot) as Account;
+    work += 9 + Math.floor(account.positions.length / (rulesOf(account) === undefined ? 16 : 4));
+    const asked = Math.min(size, wanted - lotsOf(counted));
+    const covered = orderRules(model).covered(slot, market, order.flags, price, lotsOf(own) + asked);
+    const lots = covered > lotsOf(own) && order.isAllowed(covered) ? covered - lotsOf(own) : 0;
+    model.reach(lots < asked ? "X162 order could not trade" : "X162 order counts");
+    counted.push({ slot, lots, price, isCut: lots < asked });
+  }
+  reading.shared -= Math.min(reading.shared, Math.max(0, work - limits.impactOwnWork));
+  return counted.reduce((total, { lots, price }) => total + BigInt(lots) * (BigInt(price) - mark), 0n);
+}

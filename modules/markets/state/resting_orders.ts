@@ -1,0 +1,66 @@
+/** What keeps a resting order from trading, for takers (X23) and for a clearing that reads its book (X162). Reads only. */
+
+import type { Callee } from "../../../ledger/modules/callbacks.ts";
+import { GONE_REASONS } from "../../../types/markets/market_event.ts";
+import { SURVIVES_PAUSE } from "./guarded.ts";
+import { StepListener } from "./listener.ts";
+import { MARKET, MARKET_ASSET, ORDER, STATUS, SUBACCOUNT } from "./market_layout.ts";
+import type { MarketsState } from "./markets_state.ts";
+import { type FillListener, ORDER_FLAGS, type RestingOrder } from "./service.ts";
+
+interface Block {
+  readonly height: number;
+  readonly timeMs: number;
+}
+
+/** A market's step, or what stands for one. */
+interface Step extends Block {
+  readonly listener: Pick<StepListener, "isOn">;
+}
+
+/** Why a resting order is cancelled instead of trading (X18, X26, X76); undefined: it may trade. */
+export function whyDead({ orders, subaccounts, marks }: MarketsState, resting: number, step: Step): number | undefined {
+  if (marks.isMarked(resting)) return GONE_REASONS.cancelled;
+  const tillMs = orders.records.getInteger(resting, ORDER.tillMs);
+  if (tillMs !== 0 && tillMs <= step.timeMs) return GONE_REASONS.time;
+  const subaccount = orders.records.get(resting, ORDER.subaccount);
+  const isPaused = step.listener.isOn && subaccounts.getInteger(subaccount, SUBACCOUNT.pausedTillMs) > step.timeMs;
+  if (isPaused && (orders.records.get(resting, ORDER.flags) & SURVIVES_PAUSE) === 0) return GONE_REASONS.paused;
+  const silentAfter = subaccounts.getInteger(subaccount, SUBACCOUNT.cancelAfter);
+  const isSilent = silentAfter !== 0 && silentAfter < step.height;
+  return isSilent && (orders.records.get(resting, ORDER.flags) & ORDER_FLAGS.forced) === 0 ? GONE_REASONS.silence : undefined;
+}
+
+/** A side of a contract market in the order in which it trades. The listener only hears questions, so its step needs no end. */
+export function* restingOrdersOf(
+  state: MarketsState,
+  { market, isSell }: { readonly market: number; readonly isSell: boolean },
+  { block, callee }: { readonly block: Block; readonly callee: Callee<FillListener> | undefined },
+): Generator<RestingOrder> {
+  const { book, markets, assets } = state;
+  const { records } = state.orders;
+  if (markets.get(market, MARKET.endingReason) !== 0) return;
+  const asset = markets.get(market, MARKET.quote);
+  const unit = assets.getInteger(assets.find(Uint32Array.of(asset)), MARKET_ASSET.unit);
+  const listener = new StepListener();
+  listener.begin(callee, { market, isContract: true, asset, unit, tickValue: markets.getInteger(market, MARKET.tickValue) });
+  const step = { height: block.height, timeMs: block.timeMs, listener };
+  const viewOf = (order: number, price: number): RestingOrder => ({
+    subaccount: records.get(order, ORDER.subaccount),
+    flags: records.get(order, ORDER.flags),
+    price,
+    size: records.get(order, ORDER.size),
+    restedMs: records.getInteger(order, ORDER.restedMs),
+    // The book keeps an order that has ended in this block until the markets trade.
+    isDead: records.get(order, ORDER.status) !== STATUS.open || whyDead(state, order, step) !== undefined,
+    isAllowed: (size) => listener.allowsOrder(records.table, order, { price, size }),
+  });
+  for (let price = book.best(market, isSell); price !== 0; price = book.worse(market, isSell, price)) {
+    const first = book.first(market, isSell, price);
+    let order = first;
+    do {
+      yield viewOf(order, price);
+      order = book.behind(order);
+    } while (order !== first);
+  }
+}
