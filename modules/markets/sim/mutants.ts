@@ -8,7 +8,6 @@ const ACCOUNTS = "modules/markets/state/account_executor.ts";
 const BLOCK = "modules/markets/state/market_block.ts";
 const ORDERS = "modules/markets/state/order_executor.ts";
 const RUNNER = "modules/markets/state/market_runner.ts";
-const STEP = "modules/markets/state/market_step.ts";
 const TRADING = "modules/markets/state/trading.ts";
 
 type MarketsMutant = Omit<Mutant, "class">;
