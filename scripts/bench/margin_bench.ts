@@ -1,6 +1,6 @@
 /** What perpetuals cost in CPU time, without signatures and parsing: a fill beside a spot fill on the same ledger, and the first block of a
  *  second for many accounts, in calm, in a crash without buyers, and when that ends in deleveraging.
- *  Run: node scripts/bench/margin_bench.ts [accounts] */
+ *  Run: node scripts/bench/margin_bench.ts [accounts] [revision] */
 
 import process from "node:process";
 import { setFlagsFromString } from "node:v8";
@@ -45,9 +45,15 @@ const CRASH_TICKS = 50;
 /** Where the first long at a leverage of 10 falls below maintenance margin. */
 const LIQUIDATION_PRICE = 9_450;
 
-export async function benchMargin({ accounts }: { readonly accounts: number }): Promise<MarginBenchReport> {
+export async function benchMargin({
+  accounts,
+  revision = 0,
+}: {
+  readonly accounts: number;
+  readonly revision?: number;
+}): Promise<MarginBenchReport> {
   const hasher = await loadHasher();
-  return { ...measureFills(hasher), ...measureSeconds(hasher, accounts) };
+  return { ...measureFills(hasher, revision), ...measureSeconds(hasher, { accounts, revision }) };
 }
 
 function cpuMsOf(work: () => void): number {
@@ -60,9 +66,9 @@ function cpuMsOf(work: () => void): number {
 const namesOf = (count: number): string[] => Array.from({ length: count }, (_, index) => `trader ${index}`);
 
 /** Spot and perpetual take turns with the same orders. Subaccount 0 is the margin account, and subaccount 1 trades spot. */
-function measureFills(hasher: Hasher): Pick<MarginBenchReport, "spotFillUs" | "perpetualFillUs" | "perpetualOverSpot"> {
+function measureFills(hasher: Hasher, revision: number): Pick<MarginBenchReport, "spotFillUs" | "perpetualFillUs" | "perpetualOverSpot"> {
   const traders = namesOf(TRADERS);
-  const world = new MarginWorld({ traders, hasher, fees: DEFAULT_CONTRACT_FEES });
+  const world = new MarginWorld({ traders, hasher, revision, fees: DEFAULT_CONTRACT_FEES });
   for (const name of traders) {
     const deposits = [USD, COIN].map((asset) => ({ type: "deposit", subaccount: 1, asset, grains: 10 ** 13 }) as const);
     world.open(name, 1_000_000).must([name, { type: "subaccountOpen", subaccount: 1 }, ...deposits]);
@@ -96,7 +102,10 @@ function measureFills(hasher: Hasher): Pick<MarginBenchReport, "spotFillUs" | "p
   };
 }
 
-function measureSeconds(hasher: Hasher, accounts: number): Pick<MarginBenchReport, "calm" | "crash" | "bankruptcies" | "deleveraging"> {
+function measureSeconds(
+  hasher: Hasher,
+  { accounts, revision }: Record<"accounts" | "revision", number>,
+): Pick<MarginBenchReport, "calm" | "crash" | "bankruptcies" | "deleveraging"> {
   let markMs = 0;
   const timed: ModuleState = {
     api: state.api,
@@ -109,7 +118,7 @@ function measureSeconds(hasher: Hasher, accounts: number): Pick<MarginBenchRepor
     },
   };
   const traders = namesOf(accounts / SUBACCOUNTS);
-  const world = new MarginWorld({ traders, hasher, state: timed, terms: { capUnits: 500_000_000 } });
+  const world = new MarginWorld({ traders, hasher, revision, state: timed, terms: { capUnits: 500_000_000 } });
   openPositions(world, traders);
   // What the set-up has left behind would otherwise be collected in one of the measured blocks.
   setFlagsFromString("--expose-gc");
@@ -165,6 +174,6 @@ function openPositions(world: MarginWorld, traders: readonly string[]): void {
 }
 
 if (import.meta.main) {
-  const report = await benchMargin({ accounts: Number(process.argv[2] ?? 100_000) });
+  const report = await benchMargin({ accounts: Number(process.argv[2] ?? 100_000), revision: Number(process.argv[3] ?? 0) });
   process.stdout.write(`${JSON.stringify(report, (_, value) => (typeof value === "number" ? Number(value.toPrecision(4)) : value), 2)}\n`);
 }

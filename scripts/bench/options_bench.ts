@@ -1,6 +1,6 @@
 /** What options cost in CPU time, without signatures and parsing: the first block of a second, which marks all series and values all
  *  portfolios, a block without transactions, and a block with one order. The last two are also measured on the chain before it has series.
- *  Run: node scripts/bench/options_bench.ts [series] [portfolios] */
+ *  Run: node scripts/bench/options_bench.ts [series] [portfolios] [revision] */
 
 import process from "node:process";
 import { BTC, DOLLAR, op, order, type Plan, START_MS, START_PRICE, USD } from "../../modules/margin/test/margin_world.ts";
@@ -27,9 +27,12 @@ const STRIKES = Array.from({ length: 25 }, (_, index) => START_PRICE + 100 * (in
 const POSITIONS = 10;
 const LOTS = 1_000;
 
-export async function benchOptions({ series, portfolios }: Record<"series" | "portfolios", number>): Promise<OptionsBenchReport> {
+export async function benchOptions(
+  given: Record<"series" | "portfolios", number> & { readonly revision?: number },
+): Promise<OptionsBenchReport> {
+  const { series, portfolios, revision = 0 } = given;
   const traders = Array.from({ length: portfolios }, (_, index) => `trader ${index}`);
-  const world = new OptionsWorld({ traders, hasher: await loadHasher(), terms: { capUnits: 500_000_000 } });
+  const world = new OptionsWorld({ traders, revision, hasher: await loadHasher(), terms: { capUnits: 500_000_000 } });
   const opening = [{ type: "subaccountOpen", subaccount: 0 } as const, op("deposit", { asset: USD, grains: 10_000 * DOLLAR })];
   world.must(...traders.map((name): Plan => [name, ...opening]));
   const idleWithoutSeriesMs = idleMsOf(world);
@@ -87,6 +90,7 @@ const idleMsOf = (world: OptionsWorld): number =>
   medianMsOf(() => Array.from({ length: 20 }, () => blockMsOf(world, [], 1)).reduce((sum, ms) => sum + ms) / 20);
 
 if (import.meta.main) {
-  const report = await benchOptions({ series: Number(process.argv[2] ?? 500), portfolios: Number(process.argv[3] ?? 1_000) });
+  const [series = 500, portfolios = 1_000, revision = 0] = process.argv.slice(2).map(Number);
+  const report = await benchOptions({ series, portfolios, revision });
   process.stdout.write(`${JSON.stringify(report, (_, value) => (typeof value === "number" ? Number(value.toPrecision(4)) : value), 2)}\n`);
 }

@@ -375,6 +375,8 @@ export interface SeriesRules {
 
   /** Of the whole account after these legs, in place of X35 and X36. */
   maintenanceOf(account: Account, legs: readonly Leg[], prices: "price" | "watched"): number;
+  /** At least its maintenance margin at the `watched` prices, and quicker to compute. */
+  maintenanceBoundOf(account: Account): number;
   initialOf(account: Account, legs: readonly Leg[], orders: "withOrders" | "withoutOrders"): number;
   /** The equity that a withdrawal must leave, beside the margin. */
   reserveOf(account: Account): number;

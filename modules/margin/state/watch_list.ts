@@ -13,7 +13,7 @@ import { POSITION_UNITS_MIN } from "../limits.ts";
 import { collateralValueOf, Debts, debtKeepOf } from "./collateral.ts";
 import type { MarginContext } from "./context.ts";
 import { PPM, WORD } from "./numbers.ts";
-import { type Account, type Contract, MODE, type Price } from "./records.ts";
+import { type Account, type Contract, MODE, type Price, STATUS } from "./records.ts";
 import { grown, SlotSet } from "./slot_set.ts";
 import { hasActiveLots, keepOf, owedFor, watchedEquityOf, watchedMaintenanceOf } from "./valuation.ts";
 
@@ -35,6 +35,7 @@ interface Watched {
   readonly context: Pick<MarginContext, "undo">;
   readonly accounts: readonly (Account | undefined)[];
   readonly contracts: readonly Contract[];
+  readonly series: { readonly all: readonly Contract[] };
 }
 
 export class WatchList implements Undoable {
@@ -53,6 +54,8 @@ export class WatchList implements Undoable {
   /** The accounts that have neither bounds nor a copy of their lots. */
   readonly #scanned = new SlotSet();
   #isPriceNoted = false;
+  /** What the portfolios were last valued with. */
+  #inputs: readonly unknown[] = [];
   /** By slot. */
   #flags = new Uint16Array(0);
   #accounts = new Float64Array(0);
@@ -112,7 +115,7 @@ export class WatchList implements Undoable {
   }
 
   refresh(): void {
-    if (this.#isPriceNoted) for (const slot of this.#scanned.slots()) this.#enqueue(slot, 0);
+    if (this.#isPriceNoted) this.#enqueueScanned();
     if (this.#isPriceNoted && this.#readPrices()) this.#compareBounds();
     const due = this.#due;
     for (let index = 0; index < due.length; index++) {
@@ -128,6 +131,17 @@ export class WatchList implements Undoable {
     const flags = this.#flags[slot] as number;
     if ((flags & FLAG.isDue) === 0) this.#due.push(slot);
     this.#flags[slot] = flags | flag | FLAG.isDue;
+  }
+
+  /** A second notes its prices several times. A portfolio without collateral is valued again only if one of its inputs is another. */
+  #enqueueScanned(): void {
+    const { accounts, contracts, series } = this.#store;
+    const before = this.#inputs;
+    const inputs: unknown[] = [];
+    for (const { watched, listing, status } of [...contracts, ...series.all]) inputs.push(watched, listing, status === STATUS.settling);
+    const isSame = inputs.length === before.length && inputs.every((input, at) => input === before[at]);
+    this.#inputs = inputs;
+    for (const slot of this.#scanned.slots()) if (!isSame || accounts[slot]?.collateral !== undefined) this.#enqueue(slot, 0);
   }
 
   /** Returns whether any has changed. */
@@ -196,9 +210,11 @@ export class WatchList implements Undoable {
     const at = ACCOUNT.length * slot;
     const equity = watchedEquityOf(account);
     const debt = account.collateral === undefined ? 0 : Math.max(0, collateralValueOf(account.collateral, "watched") - equity);
-    const maintenance = watchedMaintenanceOf(account) + debtKeepOf(debt);
     this.debts.set(slot, account.pool.asset, debt);
     const reserve = this.#accounts[at + ACCOUNT.reserve] as number;
+    // From h = 1.5 on, an account that covers its triggers is in the same sets whatever its margin.
+    const bound = (account.rules?.maintenanceBoundOf(account) ?? Number.POSITIVE_INFINITY) + debtKeepOf(debt);
+    const maintenance = equity >= reserve && 2 * equity >= 3 * bound ? bound : watchedMaintenanceOf(account) + debtKeepOf(debt);
     this.#accounts[at + ACCOUNT.equity] = equity;
     this.#accounts[at + ACCOUNT.maintenance] = maintenance;
     this.#setZones(slot, equity, maintenance, reserve === 0 ? 0 : Math.max(equity, 2 * maintenance) - reserve);

@@ -3,8 +3,9 @@
  *  An option's price is convex in the forward. So between two points a sold option costs at most its chord, and a bought one is worth at
  *  least its tangents at both. That puts the portfolio's loss below two lines, one from each point, and so below their intersection. */
 
-import { ln, normalCdf, priceAt, sqrt } from "../../../types/options/black.ts";
+import { normalCdf, priceAt, sqrt } from "../../../types/options/black.ts";
 import { YEAR_SECONDS } from "../../../types/options/series.ts";
+import { volatilityPpmAt } from "../../../types/options/surface.ts";
 import { PPM } from "../../margin/state/service.ts";
 import { DECAY_SECONDS } from "../limits.ts";
 import { moved } from "./scenarios.ts";
@@ -47,27 +48,41 @@ export function peakLossOf(curve: Float64Array): number {
   return worst;
 }
 
-/** In grains, for one lot that is held long. A bought option is priced an hour later and a sold one now, which covers each time between. */
+/** In grains, for one lot that is held long. */
 function lotCurveOf({ kind, strike, listing }: Series, price: SeriesPrice, side: "bought" | "sold"): number[] {
-  const { movePpm } = price.scenarios as Scenarios;
+  const { movePpm, logRatios } = price.scenarios as Scenarios;
   const sign = kind === "call" ? 1 : -1;
-  const deviation = (price.volatilityPpm / PPM) * sqrt(side === "bought" ? price.years - DECAY_SECONDS / YEAR_SECONDS : price.years);
-  const grainsOf = (ticks: number): number => Math.max(0, Math.floor(ticks + 0.5)) * listing.tickValue;
-  const losses: number[] = [];
-  const bends: number[] = [];
-  let before: { readonly forward: number; readonly value: number; readonly delta: number } | undefined;
-  for (const scenario of POINTS) {
+  const deviation = side === "sold" ? (price.volatilityPpm / PPM) * sqrt(price.years) : boughtDeviationOf(strike, price, movePpm);
+  const lot = new Array<number>(side === "bought" ? CURVE_LENGTH : POINTS.length).fill(Number.NaN);
+  let lastForward = 0;
+  let lastValue = 0;
+  let lastDelta = 0;
+  for (let at = 0; at < POINTS.length; at++) {
+    const scenario = POINTS[at] as number;
     const forward = moved(price.forward, movePpm, scenario);
-    const logRatio = ln(forward / strike);
+    const logRatio = logRatios[scenario] as number;
     const value = priceAt(sign, forward, strike, logRatio, deviation);
-    losses.push(price.lotValue - grainsOf(value));
+    lot[at] = price.lotValue - rounded(value) * listing.tickValue;
     if (side === "sold") continue;
     const delta = sign * (deviation > 0 ? normalCdf(sign * (logRatio / deviation + deviation / 2)) : Number(value > 0));
-    if (before !== undefined) {
-      const [width, change] = [forward - before.forward, value - before.value];
-      bends.push(grainsOf(change - before.delta * width), grainsOf(delta * width - change));
+    if (at > 0) {
+      const width = forward - lastForward;
+      lot[POINTS.length + 2 * at - 2] = rounded(value - lastValue - lastDelta * width) * listing.tickValue;
+      lot[POINTS.length + 2 * at - 1] = rounded(delta * width - (value - lastValue)) * listing.tickValue;
     }
-    before = { forward, value, delta };
+    lastForward = forward;
+    lastValue = value;
+    lastDelta = delta;
   }
-  return losses.concat(bends);
+  return lot;
 }
+
+/** A bought option is priced an hour later and a sold one now, which covers each time between. It also loses the higher volatility of a
+ *  smile's wing as the forward comes nearer to its strike. */
+function boughtDeviationOf(strike: number, { forward, volatilities, volatilityPpm, years }: SeriesPrice, movePpm: number): number {
+  const nearest = Math.max(moved(forward, movePpm, POINTS[1]), Math.min(strike, moved(forward, movePpm, POINTS[5])));
+  const lowestPpm = Math.min(volatilityPpm, volatilityPpmAt(volatilities, { forward: nearest, strike, years }));
+  return (lowestPpm / PPM) * sqrt(years - DECAY_SECONDS / YEAR_SECONDS);
+}
+
+const rounded = (ticks: number): number => Math.max(0, Math.floor(ticks + 0.5));

@@ -34,6 +34,23 @@ export function maintenanceOf(account: Account, legs: readonly Leg[], prices: Pr
   return maintenance;
 }
 
+/** X41: each position's worst case without a hedge. The tangents of X150 can add a sixth of the move to a bought option's mark, and the
+ *  move is at most a half. Two ticks a lot cover all rounding. */
+export function maintenanceBoundOf({ positions, pool }: Account): number {
+  let bound = positions.length * margin.POSITION_UNITS_MIN * pool.unit;
+  for (const { contract, size } of positions) {
+    if (size === 0) continue;
+    const price = contract.watched as SeriesPrice;
+    const { tickValue } = contract.listing;
+    const isBought = contract.isOption && size > 0;
+    const loss = isBought ? price.lotValue + (price.forward * tickValue) / 8 : worstLossOf(lotLossesOf(contract, price), Math.sign(size));
+    bound +=
+      Math.abs(size) * (loss + 2 * tickValue) +
+      (contract.isOption ? additionOf(contract, size, price) : margin.keepOf(contract, size, price.lotValue));
+  }
+  return bound;
+}
+
 export function initialOf(account: Account, legs: readonly Leg[], orders: "withOrders" | "withoutOrders"): number {
   const positions = heldAfter(account, legs);
   const underlyings = underlyingsOf(positions);

@@ -28,6 +28,7 @@ export function createRules(parts: Parts): SeriesRules {
     },
     // X67: a vault's cash covers all that it can lose.
     maintenanceOf: (account, legs, prices) => (account.isVault ? 0 : portfolio.maintenanceOf(account, legs, prices)),
+    maintenanceBoundOf: portfolio.maintenanceBoundOf,
     initialOf: (account, legs, orders) => (account.isVault ? 0 : portfolio.initialOf(account, legs, orders)),
     reserveOf,
     whyNotHeld: (account) => whyNotHeld(parts, account),

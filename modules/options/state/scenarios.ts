@@ -39,13 +39,16 @@ export function worstLossOf(losses: Float64Array, sign: number): number {
 function optionLossesOf({ kind, strike, listing }: Series, price: SeriesPrice, movePpm: number): Float64Array {
   if (price.scenarios?.movePpm === movePpm) return price.scenarios.losses;
   const losses = new Float64Array(SCENARIOS);
+  const logRatios: number[] = [];
   const deviation = (price.volatilityPpm / PPM) * sqrt(price.years);
   for (let at = 0; at < SCENARIOS; at++) {
     const forward = moved(price.forward, movePpm, at);
-    const value = priceAt(kind === "call" ? 1 : -1, forward, strike, ln(forward / strike), deviation * (FACTORS[at] as number));
+    const logRatio = at > 0 && HALVES[at] === HALVES[at - 1] ? (logRatios[at - 1] as number) : ln(forward / strike);
+    logRatios.push(logRatio);
+    const value = priceAt(kind === "call" ? 1 : -1, forward, strike, logRatio, deviation * (FACTORS[at] as number));
     losses[at] = (price.mark - Math.floor(value + 0.5)) * listing.tickValue;
   }
-  price.scenarios = { movePpm, losses, bought: undefined, sold: undefined };
+  price.scenarios = { movePpm, losses, logRatios, bought: undefined, sold: undefined };
   return losses;
 }
 

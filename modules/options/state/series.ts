@@ -18,6 +18,8 @@ type Terms = Pick<ValuesOf<typeof options.tables.series.value>, "expiryMs" | "ki
 export interface Scenarios {
   readonly movePpm: number;
   readonly losses: Float64Array;
+  /** ln(forward / strike) in each scenario. */
+  readonly logRatios: readonly number[];
   bought: readonly number[] | undefined;
   sold: readonly number[] | undefined;
 }
@@ -25,6 +27,7 @@ export interface Scenarios {
 /** A mark with what it was computed from. */
 export interface SeriesPrice extends Price {
   readonly forward: number;
+  readonly volatilities: readonly number[];
   readonly volatilityPpm: number;
   readonly years: number;
   readonly movingPpm: number;
@@ -114,9 +117,9 @@ export class Series extends Contract {
     return this.isOption && forward !== 0 ? volatilityPpmAt(volatilities, { forward, strike: this.strike, years }) : 0;
   }
 
-  #priceOf(mark: number, { forward, years, movingPpm }: Marking, volatilityPpm: number): SeriesPrice {
+  #priceOf(mark: number, { forward, volatilities, years, movingPpm }: Marking, volatilityPpm: number): SeriesPrice {
     const lotValue = mark * this.listing.tickValue;
-    return { mark, lotValue, whole: 0, fraction: 0, forward, volatilityPpm, years, movingPpm, scenarios: undefined };
+    return { mark, lotValue, whole: 0, fraction: 0, forward, volatilities, volatilityPpm, years, movingPpm, scenarios: undefined };
   }
 }
 

@@ -61,7 +61,13 @@ export interface Prices {
   readonly fundingSum: bigint;
   /** X33: what the mark of a series was computed from. `moving` is the share of X103, in millionths. */
   readonly marking?:
-    | { readonly forward: bigint; readonly volatilityPpm: number; readonly years: number; readonly moving: bigint }
+    | {
+        readonly forward: bigint;
+        readonly volatilities: readonly number[];
+        readonly volatilityPpm: number;
+        readonly years: number;
+        readonly moving: bigint;
+      }
     | undefined;
 }
 

@@ -146,12 +146,21 @@ function pricesOf({ context }: Model, series: Contract, { forward, volatilities,
   const [years, missing] = [left / 31_536_000, Math.max(left, Math.ceil(context.parameters.windowSeconds / 3) - sampled)];
   const option = { forward: Number(forward), strike: Number(strike), years };
   const volatilityPpm = kind === "future" ? 0 : volatilityAt(volatilities, option);
-  const marking = { forward, volatilityPpm, years, moving: (1_000_000n * BigInt(missing)) / BigInt(missing + sampled) };
+  const marking = {
+    volatilities,
+    forward,
+    volatilityPpm,
+    years,
+    moving: (1_000_000n * BigInt(missing)) / BigInt(missing + sampled),
+  };
   if (kind === "future" || status === "settling") return { mark: intrinsicOf(series, forward), fundingSum: 0n, marking };
   return { mark: max(1n, BigInt(Math.floor(price({ kind, ...option, volatility: volatilityPpm / 1e6 }) + 0.5))), fundingSum: 0n, marking };
 }
 
-function volatilityAt(volatilities: readonly number[], { forward, strike, years }: Record<"forward" | "strike" | "years", number>): number {
+export function volatilityAt(
+  volatilities: readonly number[],
+  { forward, strike, years }: Record<"forward" | "strike" | "years", number>,
+): number {
   const at = (point: number): number => volatilities[POINTS.indexOf(point)] as number;
   const x = years === 0 ? 0 : ln(strike / forward) / ((at(0) / 1e6) * sqrt(years));
   const [from, to] = [POINTS.findLast((point) => point <= x), POINTS.find((point) => point > x)];

@@ -4,6 +4,7 @@ import { ln, normalCdf, priceAt, sqrt } from "../../../../types/options/black.ts
 import * as amounts from "../../../margin/sim/model/amounts.ts";
 import { abs, divideUp, forwardOf, isOption, MILLION, max, min, sum } from "../../../margin/sim/model/amounts.ts";
 import type { Account, Contract, Position, Prices, PricesOf } from "../../../margin/sim/model/store.ts";
+import { volatilityAt } from "./marks.ts";
 import { type Model, termsOf } from "./store.ts";
 
 /** Halves of the move, the factor of the volatility, and by what a loss is divided. */
@@ -129,7 +130,11 @@ function pointOf({ contract, size }: Held, prices: Prices, halves: bigint): Poin
   const { marking } = prices;
   if (marking === undefined || !isOption(contract)) return { forward, value: forward, delta: 1 };
   const [sign, strike] = [termsOf(contract).kind === "call" ? 1 : -1, Number(termsOf(contract).strike)];
-  const deviation = (marking.volatilityPpm / 1e6) * sqrt(marking.years - (size > 0n ? 3_600 / 31_536_000 : 0));
+  const nearest = Number(min(max(termsOf(contract).strike, forwardAfter(contract, prices, -2n)), forwardAfter(contract, prices, 2n)));
+  const nearPpm = volatilityAt(marking.volatilities, { forward: nearest, strike, years: marking.years });
+  const deviation =
+    ((size > 0n ? Math.min(nearPpm, marking.volatilityPpm) : marking.volatilityPpm) / 1e6) *
+    sqrt(marking.years - (size > 0n ? 3_600 / 31_536_000 : 0));
   const value = priceAt(sign, forward, strike, ln(forward / strike), deviation);
   if (deviation === 0) return { forward, value, delta: value > 0 ? sign : 0 };
   return { forward, value, delta: sign * normalCdf(sign * (ln(forward / strike) / deviation + deviation / 2)) };

@@ -1,0 +1,295 @@
+/** X150 to X155: what two accounts of one person can do at revision 0, and no longer at revision 1. The initial rate is 10 %, the cap
+ *  10,000,000 and the fund 200,000. A lot is a dollar. A twin that starts from a snapshot must reach the same roots. */
+
+import t from "tap";
+import { plannedModuleOf } from "../../../crypto/table_proof.ts";
+import { PARAMETERS, post, supply, withdraw } from "../../lending/sim/world.ts";
+import { state as lending } from "../../lending/state/index.ts";
+import { violationsOf } from "../../margin/test/conservation.ts";
+import { BTC, DOLLAR, ETH, idOf, op, order, START_MS } from "../../margin/test/margin_world.ts";
+import { options } from "../api.ts";
+import { listOp, OptionsWorld } from "./options_world.ts";
+
+const HOUR_MS = 3_600_000;
+const dollars = (grains: number) => Math.round(grains / DOLLAR);
+const named = ({ events }, name) => events.filter((event) => event.name === name);
+const atBoth = (run) => [0, 1].map(run);
+const offer = (name, cap = 5_000_000) => [name, op("setBackstop", { grains: cap * DOLLAR })] as const;
+const strikesOf = (count: number) => Array.from({ length: count }, (_, at) => 12_000 + 100 * at);
+
+function venue(revision: number, given = {}): OptionsWorld {
+  const world = new OptionsWorld({ revision, ...given });
+  world.must(["venue", op("giveToFund", { market: BTC, grains: 200_000 * DOLLAR })]);
+  return world;
+}
+
+/** Returns the lots that trade. */
+function tryTrade(world, [buyer, seller], size, { market = BTC, price }): number {
+  const sent = world.run([
+    [seller, order("sell", size, price, { market, mode: "postOnly" })],
+    [buyer, order("buy", size, price, { market, mode: "immediateOrCancel" })],
+  ]);
+  world.run([[seller, { type: "cancelAll", subaccount: 0, market, sides: "both" }]]);
+  return sent.marketEvents.reduce((lots, event) => lots + (event.type === "fill" ? event.size : 0), 0);
+}
+
+function withdrawAll(world, name): void {
+  world.must([name, op("withdraw", { grains: world.health(name).withdrawable })]);
+}
+
+/** Lowers BTC by 1 % of its first price in each second. */
+function slide(world, to: number): void {
+  while (world.prices[BTC] > to) world.second({ [BTC]: Math.max(to, world.prices[BTC] - 100) });
+}
+
+t.test("X150: a ratio spread that loses only between two scenarios needs margin for that", async (t) => {
+  const results = atBoth((revision) => {
+    const world = venue(revision).open("alice", 1_000_000).open("bob", 2_000_000);
+    const [low, high] = world.list({ expiryMs: START_MS + 4 * HOUR_MS, hasFuture: false, kinds: "puts", strikes: [9_600, 10_200] });
+    world.tradeIn(low, ["alice", "bob"], 2_200_000);
+    world.tradeIn(high, ["bob", "alice"], 1_000_000);
+    withdrawAll(world, "alice");
+    world.addTwin();
+    return named(world.second({ [BTC]: 9_680 }), "positionClosed").length;
+  });
+  t.same(results, [2, 0], "positions that pass to the fund");
+});
+
+t.test("X151: closing the last option, dearly or at the mark, does not leave a perpetual below its initial margin", async (t) => {
+  const dearly = atBoth((revision) => {
+    const world = venue(revision).open("alice", 60_000).open("bob", 2_000_000);
+    const [market] = world.list({ expiryMs: START_MS + 24 * HOUR_MS, hasFuture: false, kinds: "calls", strikes: [12_000] });
+    world.trade("alice", "bob", 100_000);
+    world.tradeIn(market, ["bob", "alice"], 400_000);
+    const priceLeaving = (left) => 1 + Math.floor((dollars(world.portfolio("alice").equity) - left) / 40);
+    world.must(["alice", op("withdraw", { grains: 16_000 * DOLLAR })]);
+    return [9_000, 10_100].map((left) => tryTrade(world, ["alice", "bob"], 400_000, { market, price: priceLeaving(left) }));
+  });
+  t.same(dearly, [
+    [400_000, 0],
+    [0, 400_000],
+  ]);
+
+  const atTheMark = atBoth((revision) => {
+    const world = venue(revision).open("alice", 8_000).open("bob", 2_000_000);
+    const [market] = world.list({ expiryMs: START_MS + 24 * HOUR_MS, hasFuture: false, kinds: "puts", strikes: [9_700] });
+    const price = world.series(market).mark;
+    world.tradeIn(market, ["alice", "bob"], 100_000);
+    for (let part = 0; part < 50; part++) world.trade("alice", "bob", 2_000);
+    const first = tryTrade(world, ["bob", "alice"], 100_000, { market, price });
+    world.trade("bob", "alice", 25_000);
+    return [first, tryTrade(world, ["bob", "alice"], 100_000 - first || 1, { market, price })][revision];
+  });
+  t.same(atTheMark, [100_000, 100_000], "from revision 1 on, after a quarter of the perpetual is sold");
+});
+
+t.test("X37, X151: closing another contract at a bad price does not free a locked profit", async (t) => {
+  const results = atBoth((revision) => {
+    const world = venue(revision, { terms: { capUnits: 200_000 } })
+      .open("alice", 15_000)
+      .open("bob", 1_000_000);
+    world.trade("alice", "bob", 90_000);
+    world.trade("alice", "bob", 50_000, { market: ETH });
+    while (world.prices[BTC] < 23_000) world.second({ [BTC]: world.prices[BTC] + 900 });
+    return [9_100, 9_990].map((price) => tryTrade(world, ["bob", "alice"], 10_000, { market: ETH, price }));
+  });
+  t.same(results, [
+    [10_000, 10_000],
+    [0, 10_000],
+  ]);
+});
+
+t.test("X109, X151: the margin of a debt does not stand in for a hedge that is sold", async (t) => {
+  const results = atBoth((revision) => {
+    const world = venue(revision, { later: [{ state: lending, parameters: PARAMETERS }] }).open("bob", 2_000_000);
+    world.must(["carol", supply(1_000_000)], ["alice", { type: "subaccountOpen", subaccount: 0 }, post(100_000)]);
+    const [market] = world.list({ expiryMs: START_MS + 24 * HOUR_MS, hasFuture: false, kinds: "puts", strikes: [9_700] });
+    world.tradeIn(market, ["alice", "bob"], 100_000);
+    world.trade("alice", "bob", 100_000);
+    world.must(["alice", withdraw(62_000)]);
+    world.second();
+    const { initial, equity } = world.portfolio("alice");
+    world.trade("alice", "bob", 1_000 * Math.floor(dollars(equity - initial) / 100), { market: ETH });
+    return tryTrade(world, ["bob", "alice"], 100_000, { market, price: world.series(market).mark });
+  });
+  t.same(results, [100_000, 0]);
+});
+
+t.test("X103, X151: liquidation over the settlement window leaves more than the initial rate when a hedge expires", async (t) => {
+  const world = venue(1, { isPlanned: true }).open("alice", 8_000).open("bob", 2_000_000).open("carol", 1_000_000);
+  world.upgrade(plannedModuleOf(options, { windowSeconds: 60, restSeconds: 4 }));
+  const expiryMs = START_MS + 70_000;
+  const [market] = world.list({ expiryMs, hasFuture: false, kinds: "puts", strikes: [10_000] });
+  world.tradeIn(market, ["alice", "bob"], 100_000, 10);
+  for (let part = 0; part < 10; part++) world.trade("alice", "bob", 10_000);
+  world.must(["carol", order("buy", 100_000, 9_990)]);
+  world.until(expiryMs + 1_000);
+  const { equity, initial, positions } = world.portfolio("alice");
+  t.same([positions.map(({ kind }) => kind), equity >= initial, world.contract().fund.size], [["perpetual"], true, 0]);
+});
+
+t.test("X152: a worthless call does not close the underlying, and filling the cap with it ties up millions", async (t) => {
+  for (const strike of [20_000, 100_000]) {
+    const traded = atBoth((revision) => {
+      const world = venue(revision).open("alice", 10_000).open("bob", 2_000_000).open("carol", 100_000).open("dave", 100_000);
+      const [far] = world.list({ expiryMs: START_MS + 168 * HOUR_MS, hasFuture: false, kinds: "calls", strikes: [strike] });
+      const [market] = world.list({ strikes: [] });
+      world.tradeIn(far, ["alice", "bob"], 10 ** 11 / strike);
+      return [tryTrade(world, ["carol", "dave"], 1_000, { market, price: 10_000 }), world.contract().currentInitialPpm];
+    });
+    t.same(
+      traded,
+      [
+        [0, 100_000],
+        [1_000, 100_000],
+      ],
+      `strike ${strike}`,
+    );
+  }
+
+  // The cheapest way: many sellers, each of which needs margin only at the rate that its own sale brings about.
+  const traders = Array.from({ length: 20 }, (_, at) => `seller ${at}`);
+  const world = venue(1, { traders }).open("alice", 100_000).open("carol", 100_000).open("dave", 100_000);
+  const [far] = world.list({ expiryMs: START_MS + 168 * HOUR_MS, hasFuture: false, kinds: "calls", strikes: [20_000] });
+  let tied = 0;
+  for (const name of traders) {
+    world.open(name, 1_000_000).tradeIn(far, ["alice", name], 2_000_000);
+    tied += dollars(world.portfolio(name).initial);
+    if (name === "seller 12") world.addTwin();
+  }
+  t.same([tied, tryTrade(world, ["carol", "dave"], 1_000, { price: 10_000 })], [3_478_340, 0]);
+  t.match(world.contract(), { currentInitialPpm: 1_000_000, openInterestMax: 0 });
+});
+
+t.test("X152: a pump locks its profit in, also in futures and calls", async (t) => {
+  const freeAfterPump = (revision, listing) => {
+    const world = venue(revision).open("alice", 1_500_000).open("bob", 30_000_000);
+    for (let week = 1; week <= 8; week++) {
+      const [market] = world.list({ expiryMs: START_MS + week * 168 * HOUR_MS, ...listing });
+      world.tradeIn(market, ["alice", "bob"], 600_000);
+    }
+    while (world.prices[BTC] < 32_000) world.second({ [BTC]: Math.round(world.prices[BTC] * 1.09) });
+    const { equity, initial } = world.portfolio("alice");
+    return equity - initial > 1_000_000 * DOLLAR;
+  };
+  t.same(
+    atBoth((revision) => freeAfterPump(revision, { strikes: [] })),
+    [true, false],
+  );
+  t.same(
+    atBoth((revision) => freeAfterPump(revision, { hasFuture: false, kinds: "calls" })),
+    [true, false],
+  );
+});
+
+t.test("X152: the perpetual's open interest limits the series, and a rollback takes a series' part back", async (t) => {
+  const world = venue(1, { terms: { capUnits: 10_000 } })
+    .open("alice", 100_000)
+    .open("bob", 100_000);
+  const [market] = world.list({ strikes: [] });
+  world.trade("alice", "bob", 6_000);
+  t.equal(tryTrade(world, ["alice", "bob"], 6_000, { market, price: 10_000 }), 4_000);
+  world.open("carol", 2_000).open("dave", 100_000).trade("bob", "alice", 6_000);
+  const linked = (slots) => slots.map((slot) => ({ ...slot, flags: slot.flags | 1 }));
+  t.not(world.send("venue", linked(listOp({ strikes: [9_000] })), listOp({ perpetual: 99 })), "ok");
+  const twin = world.addTwin();
+  t.same([world.contract().openInterestMax, world.query("contracts", {}, twin).contracts[0].openInterestMax], [6_000, 6_000]);
+});
+
+t.test("X153: a few lots of a series do not hide a perpetual from an offer without series", async (t) => {
+  for (const listing of [{ strikes: [] }, { hasFuture: false, kinds: "calls" }]) {
+    const sizes = atBoth((revision) => {
+      const world = venue(revision)
+        .open("alice", listing.kinds ? 222_000 : 101_000)
+        .open("bob", 1_000_000)
+        .open("carol", 1_000_000);
+      const [market] = world.list(listing);
+      world.must(offer("carol"));
+      world.trade("alice", "bob", 1_000_000);
+      world.tradeIn(market, ["alice", "bob"], 100);
+      world.addTwin();
+      slide(world, listing.kinds ? 8_400 : 9_200);
+      return [world.sizeOf("carol"), world.sizeOf("carol", market), violationsOf(world)];
+    });
+    t.same(sizes, [
+      [0, 0, []],
+      [1_000_000, 0, []],
+    ]);
+  }
+});
+
+t.test("X153: an offer without series leaves a perpetual that hedges, and takes another one", async (t) => {
+  const world = venue(1).open("alice", 40_000).open("bob", 1_000_000).open("carol", 1_000_000);
+  const [market] = world.list({ perpetual: ETH, hasFuture: false, kinds: "calls", strikes: [5_000] });
+  world.must(offer("carol"));
+  world.tradeIn(market, ["bob", "alice"], 100_000);
+  world.trade("alice", "bob", 50_000, { market: ETH });
+  world.trade("alice", "bob", 200_000);
+  slide(world, 8_500);
+  t.same([world.sizeOf("carol"), world.sizeOf("carol", ETH), world.sizeOf("alice", ETH)], [200_000, 0, 50_000]);
+});
+
+t.test("X153: an account with 64 positions neither sends a backstop out of the line nor fills its room", async (t) => {
+  const results = atBoth((revision) => {
+    const world = venue(revision).open("alice", 1_700).open("bob", 1_000_000).open("carol", 1_000_000).open("dave", 11_000);
+    world.open("erin", 1_000_000);
+    const [future, ...puts] = world.list({ kinds: "puts", strikes: strikesOf(64) });
+    world.tradeIn(future, ["carol", "erin"], 1_000);
+    for (const market of puts) world.tradeIn(market, ["bob", "alice"], 100);
+    world.trade("dave", "erin", 100_000, { market: ETH });
+    slide(world, 8_000);
+    const taken = named(world.second({ [ETH]: 9_200 }, [offer("carol")]), "takenOver").map(({ owner }) => owner);
+    return [taken, world.portfolio("carol").positions.length];
+  });
+  t.same(results, [
+    [[], 1],
+    [[idOf("alice"), idOf("dave")], 33],
+  ]);
+});
+
+t.test("X154: a fund's discount grows over five seconds, and starts again with a new position", async (t) => {
+  const prices = atBoth((revision) => {
+    const world = venue(revision).open("alice", 10_000).open("bob", 1_000_000).open("carol", 200_000);
+    world.trade("alice", "bob", 100_000);
+    world.trade("carol", "bob", 1_000_000);
+    world.second({ [BTC]: 9_600 });
+    const buy = [["bob", op("takeFromFund", { market: BTC, size: 1 })]] as const;
+    const discountAt = (mark) => mark - named(world.second({ [BTC]: mark }, buy), "positionTaken")[0].price;
+    const first = [discountAt(8_800), discountAt(8_800)];
+    world.addTwin();
+    return [...first, ...[8_800, 8_800, 8_800, 8_800, 8_800, 7_960].map(discountAt)];
+  });
+  t.same(prices, [
+    [220, 220, 220, 220, 220, 220, 220, 199],
+    [0, 44, 88, 132, 176, 220, 220, 19],
+  ]);
+});
+
+t.test("X155: portfolios that use up the work of every block neither delay other accounts nor keep each other waiting", async (t) => {
+  const count = 110;
+  const traders = Array.from({ length: count }, (_, at) => [`seller ${at}`, `buyer ${at}`]);
+  const world = venue(1, { traders: traders.flat(), isAudited: false }).open("alice", 10_000).open("bob", 1_000_000);
+  const puts = world.list({ hasFuture: false, kinds: "puts", strikes: strikesOf(64) });
+  const { series } = world.ask("chain", { perpetual: BTC, expiryMs: 0 });
+  for (const [seller, buyer] of traders) {
+    world.open(seller, 1_700).open(buyer, 10_000);
+    for (const part of [0, 1, 2, 3]) {
+      const orders = (side, mode) =>
+        series.slice(16 * part, 16 * part + 16).map(({ market, mark }) => order(side, 100, mark, { market, mode }));
+      world.must([seller, ...orders("sell", "postOnly")], [buyer, ...orders("buy", "limit")]);
+    }
+  }
+  t.equal(world.sizeOf("seller 0", puts[63]), -100);
+  world.trade("alice", "bob", 100_000, { market: ETH });
+  world.second({ [BTC]: 9_200 });
+  world.second({ [BTC]: 8_500 });
+  world.report({ [ETH]: 9_400 });
+  // One block in each second.
+  const sent = [1, 2, 3].map(() => named(world.run([], 1_000), "liquidating").map(({ owner }) => owner));
+  const { equity, maintenance } = world.portfolio("seller 0");
+  t.ok(equity / maintenance < world.health("alice").equity / world.health("alice").maintenance, "the portfolios have the lowest h");
+  t.same(sent, [[idOf("alice")], [idOf("alice")], [idOf("alice")]]);
+  const turns = traders.map(([seller]) => world.tables.accounts.get({ owner: idOf(seller), subaccount: 0 }).forcedSecond);
+  const now = Math.floor(world.timeMs / 1_000);
+  t.same([Math.min(...turns), Math.max(...turns)], [now - 1, now], "one block is not enough for all, and none waits longer than a second");
+});
