@@ -25,7 +25,10 @@ export const withTrustOptions = (command: Command): Command =>
     .addOption(nodeOption());
 
 /** `others` are further nodes of the same chain. */
-export function clientOf(choice: TrustChoice & { readonly others?: readonly string[] }, account?: Signer): Client {
+export function clientOf(
+  choice: TrustChoice & { readonly others?: readonly string[]; readonly requestDeadlineMs?: number },
+  account?: Signer,
+): Client {
   const { chain: chainId } = choice;
   if (chainId !== undefined && parseId(chainId) === undefined)
     throw usageFailure(`--chain must be a chain id of 64 hex digits, not ${JSON.stringify(chainId)}`);
@@ -37,7 +40,7 @@ export function clientOf(choice: TrustChoice & { readonly others?: readonly stri
     account,
     bls,
     feeCap: feeCapOf(),
-    requestDeadlineMs: REQUEST_DEADLINE_MS,
+    requestDeadlineMs: choice.requestDeadlineMs ?? REQUEST_DEADLINE_MS,
   });
 }
 

@@ -19,6 +19,11 @@ export const commands: ModuleCommands = {
       "feed set XAU/USD --decimals 2 --reporters 1,2,3,4 --from 0",
       "feed set BTC/USD --reporters A,B,C,D --jump-limit 10% --seed-file venue.seed",
     ],
-    reporter: ["reporter sources.json --dry-run --duration 5", "reporter sources.json --seed-file reporter.seed"],
+    reporter: [
+      "reporter sources.json --check",
+      "reporter sources.json --dry-run --duration 5",
+      "reporter sources.json --seed-file reporter.seed",
+      "reporter sources.json --seed-file reporter.seed --node 10.0.0.1:8080 --other-node 10.0.0.2:8080",
+    ],
   },
 };

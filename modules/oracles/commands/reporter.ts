@@ -1,86 +1,115 @@
 /** `sealstone reporter`: reads prices from the sources of a configuration file, and reports them every second (X89). */
 
 import process from "node:process";
-import type { Command } from "commander";
-import { options as series } from "../../../client/options/index.ts";
-import { oracles } from "../../../client/oracles/index.ts";
-import { clientOf, orFail, printable, type TrustChoice, withTrustOptions } from "../../../node/cli/client.ts";
+import { type Command, Option } from "commander";
+import { orFail, printable, withTrustOptions } from "../../../node/cli/client.ts";
 import type { Ending } from "../../../node/cli/commands.ts";
-import { fromOption, readSigner, type SignerChoice } from "../../../node/cli/testnet_account.ts";
+import { baseUrlOf } from "../../../node/cli/node_option.ts";
+import { fromOption } from "../../../node/cli/testnet_account.ts";
 import { durationOf } from "../../../node/command/duration.ts";
-import { EXIT_CODES, usageFailure } from "../../../node/command/failure.ts";
+import { EXIT_CODES } from "../../../node/command/failure.ts";
 import { type JsonChoice, printResult } from "../../../node/command/result.ts";
-import { disableDebuggerSignal } from "../../../node/command/signals.ts";
 import { SURFACE_POINTS } from "../../../types/options/series.ts";
 import { expiryNameOf } from "../../../types/options/symbols.ts";
+import { PRESETS } from "../node/reporter/presets.ts";
+import type { ChainChoice } from "./connect.ts";
 import type { ReportCounts, Reporting } from "./reporting.ts";
 
-type Options = TrustChoice & SignerChoice & JsonChoice & { readonly dryRun?: true; readonly duration?: string };
+type Options = ChainChoice & JsonChoice & { readonly dryRun?: true; readonly check?: true; readonly duration?: string };
+type Run = Pick<Reporting, "config" | "signal" | "log">;
 
 const DURATION = { name: "--duration", plainUnit: "s", minMs: 1_000, maxMs: 7 * 86_400_000 } as const;
+const CHECK_MS = 15_000;
+
+const FILE_HELP = `
+The file:
+  { "sources": ["binance:BTC/USDT", "coinbase:BTC/USD", "kraken:BTC/USD"] }
+
+  Presets: ${[...PRESETS.keys()].join(", ")}.
+  A feed's price is the median of at least 3 sources. Pairs in USDT or USDC belong to the feed in
+  USD, and are converted at the market rate. For USDT, name two of bitstamp, coinbase, kraken and
+  pyth, and three to survive an outage of one. pyth needs the environment variable PYTH_API_KEY.
+
+  Other keys, all optional:
+    "feeds": { "ETH/BTC": ["binance:ETH/BTC", …] }      feeds under names that you choose
+    "rates": { "USDT/USD": ["kraken:USDT/USD", …] }     prices that only convert others
+    "presets": { "kraken": { "url": "wss://HOST" } }    another address; also "headers"
+    "presets": { "pyth": { "ids": { "SUI/USD": "0x…" } } }
+    "sourcesMin": 3
+  For your own HTTP, WebSocket and CSV sources, see "Price sources" in the manual.`;
 
 export function addReporter(program: Command, ending: Ending): void {
   withTrustOptions(program.command("reporter"))
-    .description("report prices from HTTP, WebSocket and CSV sources every second, until SIGINT or SIGTERM")
-    .argument("<file>", 'the sources and feeds as JSON; see "Price feeds" in the manual')
+    .description("report prices from exchanges and other sources every second, until SIGINT or SIGTERM")
+    .argument("<file>", "the sources and feeds as JSON")
+    .option("--other-node <url>", "a further node to fail over to; may be repeated", (url, before: readonly string[] = []) => [
+      ...before,
+      url,
+    ])
     .option("--seed-file <file>", "the reporter's account, as `sealstone keys` makes it; default: SEALSTONE_SEED")
     .addOption(fromOption())
+    .addOption(new Option("--check", "show each source's price and age once; needs no key and sends nothing").conflicts("dryRun"))
     .option("--dry-run", "print the prices of all sources every second, and send nothing")
     .option("--duration <time>", "end after so long, such as 30s")
+    .addHelpText("after", FILE_HELP)
     .action(async (file: string, options: Options) => {
       if (!(await run(file, options))) ending.exitCode = EXIT_CODES.liveness;
     });
 }
 
-/** Returns false if it had nothing to report, or if the chain accepted no report. */
+/** Returns false if it had nothing to report, if the chain accepted no report, or if a check found a problem. */
 async function run(file: string, options: Options): Promise<boolean> {
-  const durationMs = options.duration === undefined ? undefined : durationOf(options.duration, DURATION);
+  const durationMs = options.duration === undefined ? options.check && CHECK_MS : durationOf(options.duration, DURATION);
+  for (const url of options.otherNode ?? []) baseUrlOf(url, "--other-node");
   // Every command loads this file, and only this one needs the sources.
-  const [{ readReporterConfig }, { runReporter, sendReports }, { sendSurfaces }] = await Promise.all([
-    import("../node/reporter/config.ts"),
-    import("./reporting.ts"),
-    import("./surfaces.ts"),
-  ]);
+  const { readReporterConfig } = await import("../node/reporter/config.ts");
   const config = await readReporterConfig(file, process.env);
-  const counts: ReportCounts = { accepted: 0, failed: 0 };
-  const chain = options.dryRun === true ? undefined : await orFail(connect(config, options));
-  const publish = chain === undefined ? printReadings(options, counts) : sendReports(chain, counts);
-  const publishSurfaces = chain === undefined ? printSurfaces(options) : sendSurfaces(chain.surfaces, counts);
   const stopping = new AbortController();
   const stop = (): void => stopping.abort();
-  const timer = durationMs === undefined ? undefined : setTimeout(stop, durationMs);
+  let timer: ReturnType<typeof setTimeout> | undefined;
+  function restartTimer(): void {
+    clearTimeout(timer);
+    if (durationMs !== undefined) timer = setTimeout(stop, durationMs);
+  }
   process.once("SIGINT", stop).once("SIGTERM", stop);
   // A reader such as `head` ends a dry run by closing the pipe.
   process.stdout.on("error", stop);
   try {
-    await runReporter({ config, signal: stopping.signal, log, publish, publishSurfaces });
+    return await (options.check === true ? check : report)({ config, signal: stopping.signal, log }, options, restartTimer);
   } finally {
     clearTimeout(timer);
     process.off("SIGINT", stop).off("SIGTERM", stop);
     process.stdout.off("error", stop);
   }
+}
+
+async function check(run: Run, { json, duration }: Options, restartTimer: () => void): Promise<boolean> {
+  const { checkSources, describeCheck } = await import("./check.ts");
+  restartTimer();
+  const result = await checkSources(run, { endsEarly: duration === undefined });
+  printResult(result, { json, text: describeCheck(result), pipe: "text" });
+  return result.ok;
+}
+
+/** `--duration` counts from the first report, and also bounds the wait for an upgrade plan. */
+async function report(run: Run, options: Options, restartTimer: () => void): Promise<boolean> {
+  const [{ connect }, { runReporter, sendReports }, { sendSurfaces }] = await Promise.all([
+    import("./connect.ts"),
+    import("./reporting.ts"),
+    import("./surfaces.ts"),
+  ]);
+  const counts: ReportCounts = { accepted: 0, failed: 0 };
+  const chain = options.dryRun === true ? undefined : await orFail(connect(options, { ...run, onWait: restartTimer }));
+  const publish = chain === undefined ? printReadings(options, counts) : sendReports(chain, counts);
+  const publishSurfaces = chain === undefined ? printSurfaces(options) : sendSurfaces(chain.surfaces, counts);
+  restartTimer();
+  if (!run.signal.aborted) await runReporter({ ...run, publish, publishSurfaces });
   const text = `${counts.accepted} reports accepted, ${counts.failed} failed`;
   if (options.dryRun !== true) printResult(counts, { json: options.json, text, pipe: "text" });
   return counts.accepted > 0;
 }
 
 const log = (line: string): void => void process.stderr.write(`${new Date().toISOString()} ${printable(line)}\n`);
-
-async function connect({ symbols, optionSymbols }: Reporting["config"], options: Options) {
-  disableDebuggerSignal();
-  const account = await readSigner(options);
-  const { oracles: client, options: optionsClient } = clientOf(options, account).use(oracles).use(series);
-  const feeds = await Promise.all(symbols.map((symbol) => client.feed(symbol)));
-  const own = (await client.list()).filter(({ reporters }) => reporters.some(({ reporter }) => reporter === account.id));
-  const foreign = symbols.filter((symbol) => !own.some((feed) => feed.symbol === symbol));
-  const advice = `${account.id} is no reporter of ${foreign.join(", ")}; the venue adds it with "sealstone feed set"`;
-  if (foreign.length === symbols.length) throw usageFailure(advice);
-  if (foreign.length > 0) log(advice);
-  log(`reporting ${symbols.join(", ")} as ${account.id}`);
-  const decimals = new Map(feeds.map((each) => [each.symbol, each.decimals]));
-  const withOptions = new Map([...decimals].filter(([symbol]) => optionSymbols.includes(symbol)));
-  return { oracles: client, decimals, surfaces: { options: optionsClient, decimals: withOptions } };
-}
 
 function printSurfaces({ json }: Options): Reporting["publishSurfaces"] {
   return (readings) => {

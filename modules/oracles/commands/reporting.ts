@@ -112,13 +112,18 @@ export function sendReports(
 export const failureTextOf = ({ reason, advice }: ClientError): string =>
   reason === "aborted" ? "not final in time; are the node and the chain running?" : `${reason}: ${advice}`;
 
-function readAll(board: PriceBoard, { symbols, sourcesMin }: ReporterConfig, problems?: Problems): ReadonlyMap<string, FeedReading> {
-  const readings = new Map(symbols.map((symbol) => [symbol, board.read(symbol, performance.now())]));
-  for (const [symbol, { price, sources }] of readings) {
-    if (price !== undefined) problems?.clear(`feed ${symbol}`);
-    else problems?.note(`feed ${symbol}`, `not reported: ${Object.keys(sources).length} sources have a price, and it needs ${sourcesMin}`);
+function readAll(board: PriceBoard, { symbols, rates }: ReporterConfig, problems?: Problems): ReadonlyMap<string, FeedReading> {
+  const readings = new Map([...symbols, ...rates].map((symbol) => [symbol, board.read(symbol, performance.now())]));
+  for (const [symbol, { problem, details }] of readings) {
+    const [subject, outcome] = rates.includes(symbol) ? [`rate ${symbol}`, "no conversion"] : [`feed ${symbol}`, "not reported"];
+    if (problem === undefined) problems?.clear(subject);
+    else problems?.note(subject, `${outcome}: ${problem}`);
+    for (const { source, status } of details) {
+      if (status === "frozen") problems?.note(`${symbol} of ${source}`, "dropped: its price stands still while the others move");
+      else if (status === "ok") problems?.clear(`${symbol} of ${source}`);
+    }
   }
-  return readings;
+  return new Map([...readings].filter(([symbol]) => symbols.includes(symbol)));
 }
 
 function createProblems(log: (line: string) => void): Problems {

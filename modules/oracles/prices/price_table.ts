@@ -15,7 +15,7 @@ export interface PricePoint {
 export interface PriceTable {
   /** The names of the columns that hold numbers, without that of the times. */
   readonly columns: readonly string[];
-  /** For a caller that names none: "price" or "close" if there is such a column, and otherwise all. */
+  /** For a caller that names none: "price" or "close" if there is such a column, and otherwise all but volumes and ids. */
   readonly defaultColumns: readonly string[];
   /** The time of the earliest row. Without a column of times it is 0, and rows are a second apart. */
   readonly startMs: number;
@@ -31,9 +31,19 @@ interface SeriesOptions {
 
 const TIME_NAME = /^(unix|open|trade)?(time|timestamp|date|datetime|day|seconds?|start|epoch|unix|ts|t)(s|ms|utc)?$/;
 const UNIT = /^(|[([].*[)\]]|[^\p{L}\p{N}]+|m?s|UTC|USDT?|EUR)$/u;
-const PRICE_NAMES = ["price", "close", "last"];
+const PRICE_NAMES = ["price", "close", "last", "closelast", "closeprice", "closingprice", "lastprice", "adjclose"];
+/** X188: words in the name of a column. */
+const TIME_WORD = /\b(time|timestamp|date|datetime|epoch|unix|ts|at)\b/;
+const COUNT_WORD = /\b(volume|vol|quantity|qty|size|count|trades|turnover|cap|id|seq|sequence)\b/;
+/** From 2001 to 2033, in s, ms, µs or ns. */
+const UNIX_TIME = /^1\d{9}(\d{3}){0,3}([.,]\d+)?$/;
 
 const keyOf = (name: string): string => name.toLowerCase().replace(/[^\p{L}\p{N}]/gu, "");
+const wordsOf = (name: string): string =>
+  name
+    .replace(/([a-z])([A-Z])/g, "$1 $2")
+    .replaceAll("_", " ")
+    .toLowerCase();
 const isValue = (cell: string): boolean => isNumber(cell) || isDateOrClock(cell);
 
 /** Throws InputError with the line of the mistake. Of counts every row matters, and of their times only the order. */
@@ -43,6 +53,7 @@ export function parsePriceTable(text: string, noun: "price" | "count" = "price")
   const cellsOf = (column: number): readonly string[] => rows.map(({ cells }) => cells[column] ?? "");
   const fileMark = decimalMarkOf(rows.flatMap(({ cells }) => cells)) ?? (separator === "," ? "." : undefined);
   const timeColumns = timeColumnsOf(names, rows[0]?.cells ?? []);
+  if (timeColumns.length === 0 && noun === "price") refuseUnnamedTimes(names, cellsOf);
   const stamps = rows.map(({ cells }, row) => (timeColumns.length === 0 ? `${row}` : timeColumns.map((at) => cells[at] ?? "").join(" ")));
   const timeName = noun === "count" ? "date" : (names[timeColumns[0] ?? -1] ?? "");
   const times = timesOf(stamps, { mark: decimalMarkOf(stamps) ?? fileMark ?? ".", name: timeName });
@@ -55,7 +66,6 @@ export function parsePriceTable(text: string, noun: "price" | "count" = "price")
   const startMs = timed[0]?.timeMs ?? 0;
   const columns = names.filter((name, at) => name !== "" && !timeColumns.includes(at) && cellsOf(at).some(isNumber));
   if (columns.length === 0) throw new InputError(`no column holds ${noun}s`);
-  const preferred = PRICE_NAMES.flatMap((key) => columns.filter((name) => keyOf(name) === key));
 
   function series(wanted: string, { ofSizes, keepsZeros }: SeriesOptions = { ofSizes: false }): readonly PricePoint[] {
     const [name, twin] = columns.filter((each) => keyOf(each) === keyOf(wanted));
@@ -80,7 +90,17 @@ export function parsePriceTable(text: string, noun: "price" | "count" = "price")
       return [{ atMs: row.timeMs - startMs, price }];
     });
   }
-  return { columns, defaultColumns: preferred.length > 0 ? preferred.slice(0, 1) : columns, startMs, series };
+  return { columns, defaultColumns: defaultColumnsOf(columns), startMs, series };
+}
+
+/** X188: one column that is named as the price; or the closes of several assets; or all that are no volumes or ids. */
+function defaultColumnsOf(columns: readonly string[]): readonly string[] {
+  const choices = [
+    PRICE_NAMES.flatMap((key) => columns.filter((name) => keyOf(name) === key)).slice(0, 1),
+    columns.filter((name) => /(?<!\badj )\bclose$/.test(wordsOf(name))),
+    columns.filter((name) => !COUNT_WORD.test(wordsOf(name)) && !TIME_WORD.test(wordsOf(name))),
+  ];
+  return choices.find(({ length }) => length > 0) ?? columns;
 }
 
 /** The last point at or before `atMs`. */
@@ -103,12 +123,29 @@ function splitHeader(all: readonly CsvRow[], noun: string): { readonly names: re
   );
   if (first < 0) throw new InputError(`no row holds ${noun}s`);
   const hasUnits = first > 1 && all[first - 1]?.cells.every((cell) => UNIT.test(cell));
-  const names = all[first - (hasUnits === true ? 2 : 1)]?.cells ?? plainNamesOf(all[first] as CsvRow, noun);
+  const names =
+    stackedNamesOf(all.slice(0, first)) ?? all[first - (hasUnits === true ? 2 : 1)]?.cells ?? plainNamesOf(all[first] as CsvRow, noun);
   const last = all.findLastIndex((row) => hasValue(row) && !/^(grand )?(total|sum|average|mean)\b/i.test(row.cells[0] ?? ""));
   const rows = all.slice(first, last + 1).filter(({ cells }) => cells.join() !== names.join());
   const long = rows.find(({ cells }) => cells.length > names.length);
   if (long === undefined) return { names, rows };
-  throw new InputError(`line ${long.line} has ${long.cells.length} cells, and the header ${names.length}; quote numbers that hold a comma`);
+  const isHeaderShort = first > 1 && rows.every(({ cells }) => cells.length > names.length);
+  const advice = `${isHeaderShort ? "name all columns in one row directly above the values, and " : ""}quote numbers that hold a comma`;
+  throw new InputError(`line ${long.line} has ${long.cells.length} cells, and the header ${names.length}; ${advice}`);
+}
+
+/** X188: yfinance writes a row "Price" and a row "Ticker", and below them the name of the times. With several tickers, a name has both. */
+function stackedNamesOf(above: readonly CsvRow[]): readonly string[] | undefined {
+  const [fields, tickers] = ["price", "ticker"].map((key) =>
+    above
+      .slice(-3)
+      .find(({ cells }) => keyOf(cells[0] ?? "") === key)
+      ?.cells.slice(1),
+  );
+  if (fields === undefined || tickers === undefined || fields.length === 0 || fields.length !== tickers.length) return undefined;
+  const { cells: last = [] } = above.at(-1) ?? {};
+  if (last.length > 1 && !/^(price|ticker)$/.test(keyOf(last[0] ?? ""))) return undefined;
+  return ["Date", ...fields.map((field, at) => (new Set(tickers).size > 1 ? `${tickers[at]} ${field}` : field))];
 }
 
 /** A title may hold a date or a number, but then a header that is at least as wide follows it. */
@@ -127,8 +164,22 @@ function timeColumnsOf(names: readonly string[], first: readonly string[]): read
   if (date !== undefined && clock !== undefined && !first[date]?.includes(":")) return [date, clock];
   const named = names.findIndex((name) => TIME_NAME.test(keyOf(name)));
   if (named >= 0) return [named];
-  // Under any other name, a first column of ten digits or more is Unix time.
-  return dated.length > 0 ? dated.slice(0, 1) : names.length > 1 && /^1\d{9,}$/.test(first[0] ?? "") ? [0] : [];
+  if (dated.length > 0) return dated.slice(0, 1);
+  const unix = names.findIndex((name, at) => TIME_WORD.test(wordsOf(name)) && UNIX_TIME.test(first[at] ?? ""));
+  if (unix >= 0) return [unix];
+  // Under any other name but that of an id or a volume, a first column of ten digits or more is Unix time.
+  return names.length > 1 && /^1\d{9,}$/.test(first[0] ?? "") && !COUNT_WORD.test(wordsOf(names[0] ?? "")) ? [0] : [];
+}
+
+/** X188: rows without times are a second apart, which would silently be wrong if a column of another name held them. */
+function refuseUnnamedTimes(names: readonly string[], cellsOf: (column: number) => readonly string[]): void {
+  const name = names.find((each, at) => {
+    const cells = cellsOf(at);
+    if (names.length === 1 || COUNT_WORD.test(wordsOf(each)) || PRICE_NAMES.includes(keyOf(each))) return false;
+    return TIME_WORD.test(wordsOf(each)) ? cells.every(isNumber) : cells.every((cell) => UNIX_TIME.test(cell));
+  });
+  if (name !== undefined)
+    throw new InputError(`column "${name}" may hold the times; if so name it "time", and otherwise add such a column`);
 }
 
 const cellError = ({ line }: CsvRow, cell: string | undefined, what: string): InputError =>

@@ -24,12 +24,22 @@ t.test("decodePriceFile: every ordinary spelling gives the same prices", async (
       'BTC on 10 October,2025\n\ntime,price,note\n(UTC),$,-\n2025-10-10T22:30+02:00,"$1,200.50","a ""b"",\nc"\n2025-10-10T20:31:00Z,990\nTotal,2190.5\n',
     "a date and a time of day": "Date,Time,Open,Close\n10/13/2025,11:59 PM,1,1200.5\n10/14/2025,12:00 AM,2,990\n",
     "days of a spreadsheet": "date,price\n45940.854166667,1200.5\n45940.854861111,990\n",
+    "X188: Unix times in a later column, beside ids that look like times":
+      "agg_trade_id,price,quantity,transact_time\n1700000001,1200.5,2,1760128200010\n1700000002,990,3,1760128260010\n",
+    "X188: createdAt": "price,createdAt\n1200.5,1760128200.5\n990,1760128260.5\n",
+    "X188: Close/Last": "Date,Close/Last,Volume,Open\n10/14/2025 9:31,$990,35477990,$1\n10/14/2025 9:30,$1200.50,38142940,$2\n",
+    "X188: a volume is no price": "time,btc,btc_volume\n0,1200.5,7\n60,990,8\n",
+    "X188: three header rows":
+      "Price,Close,Volume\nTicker,BTC-USD,BTC-USD\nDatetime,,\n2025-10-10 20:30,1200.5,7\n2025-10-10 20:31,990,8\n",
     "no header": "0,1200.5\n30,n/a\n60,990",
   };
   for (const [name, bytes] of Object.entries(files)) {
     const table = decodePriceFile(Buffer.from(bytes), name);
     t.same(table.defaultColumns.map(table.series), [POINTS], name);
   }
+  const tickers = parsePriceTable("Price,Close,Close,Open,Open\nTicker,BTC-USD,ETH-USD,BTC-USD,ETH-USD\nDate,,,,\n2025-10-10,1,2,3,4\n");
+  t.same(tickers.defaultColumns, ["BTC-USD Close", "ETH-USD Close"], "X188: the close of each ticker");
+  t.equal(tickers.series("ETH-USD Close")[0].price, 2);
   for (const date of ["1969-12-31", "2000-02-29", "2024-03-01", "2100-03-01"])
     t.equal(parsePriceTable(`date,price\n${date},1`).startMs, Date.parse(date), date);
   t.same(parsePriceTable("5\n6\n").series("price").at(-1), { atMs: 1_000, price: 6 }, "without times, rows are a second apart");
@@ -43,6 +53,9 @@ t.test("decodePriceFile: what is wrong or can be read in two ways is refused wit
     ['time,price\n1,"5', /line 2: a quote is not closed/],
     ["time;price\n1;1.200", /may have decimals or thousands/],
     ["date,price\n01/02/2025,5\n02/02/2025,6", /day or the month first/],
+    ["price,Zeit\n5,1760128200\n6,1760128260", /column "Zeit" may hold the times/],
+    ["price,event_time\n5,1.76013E+12\n6,1.76014E+12", /column "event_time" may hold the times/],
+    ["a,b,c\nDay\n2025-10-10,1,2", /name all columns in one row/],
     ["time,price\n45940.5,5", /seconds, or days/],
     [gzipSync(CLEAN).subarray(0, 20), /damaged gzip/],
     [gzipSync(Buffer.alloc(65 * 1024 * 1024), { level: 1 }), /more than 64 MiB/],

@@ -5,11 +5,13 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { gzipSync } from "node:zlib";
 import t from "tap";
 import { WebSocketServer } from "ws";
 import { ClientError } from "../../../client/index.ts";
 import { runReporter, sendReports } from "../commands/reporting.ts";
 import { readReporterConfig } from "../node/reporter/config.ts";
+import { createConnectionPrices } from "../node/reporter/connection_prices.ts";
 import { parsePath, priceAt } from "../node/reporter/json_path.ts";
 import { createPriceBoard } from "../node/reporter/price_board.ts";
 
@@ -168,12 +170,119 @@ t.test("X89: a price is the lower median of three sources that spoke within 10 s
   );
 });
 
+t.test("X180: heartbeats and other prices renew a connection's price, up to the limit and not after an empty book", async (t) => {
+  const selectorOf = (name) => ({ bid: parsePath(`${name}.b`), ask: parsePath(`${name}.a`) });
+  const selectors = new Map([
+    ["A", selectorOf("x")],
+    ["B", selectorOf("y")],
+    ["C", { ...selectorOf("z"), heartbeat: parsePath("own") }],
+  ]);
+  const open = (heartbeat) => {
+    const prices = createConnectionPrices({ selectors, heartbeat, heartbeatMsMax: 100 });
+    return (message, nowMs) => prices.read(message, nowMs).map(({ symbol, price, atMs }) => `${symbol} ${price} ${atMs}`);
+  };
+  const read = open(parsePath("[type=beat]"));
+  const book = { b: 99, a: 101 };
+  const steps = [
+    [{ type: "beat" }, 0, []],
+    [{ x: book, z: book }, 0, ["A 100 0", "C 100 0"]],
+    [{ type: "other" }, 10, []],
+    [{ y: book }, 50, ["B 100 50", "A 100 50"]],
+    [{ own: 1 }, 60, ["C 100 60"]],
+    [{ type: "beat" }, 100, ["A 100 100", "B 100 100"]],
+    [{ type: "beat" }, 101, ["B 100 101"]],
+    [{ y: { b: 99 } }, 102, []],
+    [{ type: "beat" }, 103, []],
+    [{ x: { b: 101, a: 99 }, y: { b: 50, a: 150 } }, 104, []],
+  ];
+  for (const [message, nowMs, expected] of steps) t.same(read(message, nowMs), expected, `at ${nowMs}`);
+  const plain = open(undefined);
+  t.same([plain({ x: book }, 0), plain({ y: book }, 1)], [["A 100 0"], ["B 100 1"]], "without a heartbeat nothing is renewed");
+});
+
+t.test("X181: a price that stands still for a minute is dropped only if most others have moved away", async (t) => {
+  function statusOf(others, { nowMs = 60_000, own = [100, 100] } = {}) {
+    const board = createPriceBoard({ sourcesMin: 1 });
+    for (const [at, atMs] of [0, nowMs].entries())
+      for (const [source, prices] of [own, ...others].entries())
+        board.note({ source: `${source}`, symbol: "A/B", price: prices[at], atMs });
+    const { details, sources } = board.read("A/B", nowMs);
+    return `${details[0].status} ${Object.keys(sources).length}`;
+  }
+  const [moved, near, apart] = [
+    [100, 101],
+    [100, 100.4],
+    [102, 102],
+  ];
+  t.equal(statusOf([moved, moved]), "frozen 2");
+  t.equal(statusOf([moved, moved, near]), "frozen 3");
+  t.equal(statusOf([moved, moved], { nowMs: 59_999 }), "ok 3");
+  t.equal(statusOf([moved, moved], { own: [100, 100.01] }), "ok 3");
+  t.equal(statusOf([near, near]), "ok 3", "a stablecoin");
+  t.equal(statusOf([apart, apart]), "ok 3", "nothing moves");
+  t.equal(statusOf([moved]), "ok 2", "one other source");
+  t.equal(statusOf([moved, moved, near, near]), "ok 5", "half of the others");
+});
+
+t.test("X182: prices are inverted, scaled and converted before the median, and do not count without a sound rate", async (t) => {
+  const source = { http: `http://${(await openMock(t, [body("")])).host}` };
+  const board = createPriceBoard(
+    await configOf({
+      sources: { a: source, b: source, c: source },
+      feeds: {
+        "BTC/USD": {
+          a: { path: "p", times: 0.01 },
+          b: { path: "p", times: "usdt/usd" },
+          c: { path: "p", invert: true, times: [2, "USDT/USD"] },
+        },
+      },
+      rates: { "USDT/USD": { a: "r", b: "r" } },
+    }),
+  );
+  const note = (symbol, prices) => Object.entries(prices).map(([name, price]) => board.note({ source: name, symbol, price, atMs: 0 }));
+  note("BTC/USD", { a: 4_800, b: 64, c: 1 / 32 });
+  note("USDT/USD", { a: 0.75 });
+  t.same(board.read("BTC/USD", 0).sources, { a: 48 });
+  note("USDT/USD", { b: 0.76 });
+  t.match(board.read("BTC/USD", 0), { price: 48, sources: { a: 48, b: 48, c: 48 } });
+  note("USDT/USD", { b: 1 });
+  t.equal(board.read("BTC/USD", 0).price, undefined);
+  t.match(board.read("USDT/USD", 0).problem, /differ by more than 2 %/);
+});
+
+t.test("X184: gzip is unpacked up to the limit, unreadable frames are named, and a body is posted", async (t) => {
+  const sending =
+    (...frames) =>
+    (turn) =>
+      turn.accept((peer) => frames.map((frame) => peer.send(frame)));
+  const { host } = await openMock(t, [
+    sending(Buffer.from([0x78, 0x9c, 0]), gzipSync('[7,"tu",[1,4]]'), gzipSync('[7,"te",[1,5]]'), gzipSync(" ".repeat(1024 * 1024 + 1))),
+    sending(gzipSync("[]").subarray(0, 12)),
+  ]);
+  t.match(await observe({ webSocket: `ws://${host}` }, "[1=te][2][1]", { count: 4 }), [
+    { reason: "sent a binary message that is neither JSON nor gzip" },
+    5,
+    { reason: "sent more than 1 MiB at once" },
+    { reason: "sent damaged gzip" },
+  ]);
+  const echo = await openMock(t, [(response) => response.req.pipe(response)]);
+  t.same(await observe({ http: `http://${echo.host}`, body: { p: 6 } }, "p", { count: 1 }), [6]);
+  t.match(echo.requests, [{ method: "POST", headers: { "content-type": "application/json" } }]);
+  const tokenless = { tokenFrom: `http://${(await openMock(t, [body("{}")])).host}`, webSocket: `ws://${host}/?token={token}` };
+  t.match(await observe(tokenless, "p", { count: 1 }), [{ reason: "sent no usable token or address for its WebSocket" }]);
+});
+
 t.test("priceAt: paths find numbers and decimal text, and nothing inherited", async (t) => {
   const json = { "a.b": { c: [1, "2.5e1", null, " 3", true] }, list: [{ id: 7, p: 8 }] };
   const paths = ['["a.b"].c[0]', "$['a.b'].c.1", '["a.b"].c[-3]', '["a.b"].c[3]', '["a.b"].c[4]', "list[id=7].p", "list.length"];
   t.same(
     paths.map((path) => priceAt(json, parsePath(path))),
     [1, 25, undefined, undefined, undefined, 8, undefined],
+  );
+  t.same(
+    ["XBT/EUR", "XBT/USD"].map((pair) => priceAt([340, { c: ["5.5"] }, "ticker", "XBT/EUR"], parsePath(`[-1=${pair}][1].c[0]`))),
+    [5.5, undefined],
+    "X184: a filter on a position",
   );
   t.equal(priceAt(4, parsePath("$")), 4);
   t.same(["", "a..b", "a[", "a[]"].map(parsePath), Array(4).fill(undefined));
@@ -191,6 +300,9 @@ t.test("X89: mistakes in the configuration are named, without its secrets", asyn
     [{ http: `${http}\${OTHER}` }, { sourcesMin: 1 }, /OTHER is not set/],
     [{ http, speed: 2 }, { sourcesMin: 1 }, /"speed" does not go with "http"/],
     [{ http }, { feeds: { "BTC/USD": { b: "p" } } }, /no source "b"/],
+    [{ http }, { sourcesMin: 1, feeds: { "A/B": { a: { bid: "b" } } } }, /either "path", or "bid" and "ask"/],
+    [{ http }, { sourcesMin: 1, feeds: { "A/B": { a: { path: "p", times: "C/B" } } } }, /needs the price of C\/B/],
+    [{ http, everyMs: 1 }, { sourcesMin: 1 }, /sources.a.everyMs/],
     [{ http }, { feeds: { BTC: {} } }, /such as BTC\/USD/],
   ];
   for (const [a, rest, message] of mistakes) {

@@ -22,7 +22,10 @@ export const CHAPTERS: readonly Chapter[] = [
       "testnet client transfers events verify trading perpetuals options lending guards surveillance ccxt fix reconcile outside-books bundles namespaces blobs programs writing-programs private-transfers hidden channels rollups gateway modules applications http dashboard",
     ),
   },
-  { title: "Run a venue", pages: inFolder("venue", "markets feeds perpetuals settlement bridges shards fees genesis rent keys") },
+  {
+    title: "Run a venue",
+    pages: inFolder("venue", "markets feeds price-sources perpetuals settlement bridges shards fees genesis rent keys"),
+  },
   { title: "Chaos testing", pages: inFolder("chaos", "faults scenarios reports simulator attacks") },
   {
     title: "Operate",

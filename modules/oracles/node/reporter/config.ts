@@ -1,72 +1,26 @@
-/** The reporter's configuration file: its sources, and where each feed's price stands in them. X89: no source has a default address, and
- *  no message repeats an address or a header. */
+/** Reads the reporter's configuration file: its sources, and where each feed's price stands in them. X89: only a preset has a default
+ *  address, and no message repeats an address or a header. */
 
-import { dirname, resolve } from "node:path";
-import * as z from "zod";
+import { dirname } from "node:path";
 import { usageFailure } from "../../../../node/command/failure.ts";
 import { readJsonFile } from "../../../../node/config/json_file.ts";
-import { meantHint } from "../../../../types/near.ts";
-import { FEED_SYMBOL_RULE, isFeedSymbol } from "../../../../types/oracles/feeds.ts";
-import { readPriceFile } from "../price_file.ts";
-import { csvSource } from "./csv_source.ts";
-import { httpSource } from "./http_source.ts";
-import { PATH_RULE, parsePath } from "./json_path.ts";
-import type { OptionPaths } from "./option_board.ts";
+import { fileSchema, type GivenFile, type GivenOptions, type Refuse, SOURCES_MAX } from "./config_schema.ts";
+import { checkSymbol, type Feeds, noSuchSource, planFeeds } from "./feed_config.ts";
+import { definePreset, presetOf } from "./preset_config.ts";
+import { PRESETS } from "./presets.ts";
+import type { BoardRules } from "./price_board.ts";
 import type { Source } from "./source.ts";
-import { webSocketSource } from "./web_socket_source.ts";
+import { type Environment, sourceOf } from "./source_config.ts";
 
-export interface ReporterConfig {
+export interface ReporterConfig extends Required<BoardRules> {
+  /** The feeds that it reports. */
   readonly symbols: readonly string[];
   readonly sources: ReadonlyMap<string, Source>;
-  readonly sourcesMin: number;
+  /** Has every feed and rate, with all its sources. */
+  readonly conversions: Feeds;
   /** X106: the feeds whose options it reads, and how many sources an expiry needs. */
   readonly optionSymbols: readonly string[];
   readonly optionSourcesMin: number;
-}
-
-const SOURCES_MAX = 256;
-const SOURCES_MIN_DEFAULT = 3;
-
-const KEYS_BY_KIND = { http: ["headers", "everyMs"], webSocket: ["headers", "subscribe"], csv: ["speed", "repeat"] } as const;
-
-const sourceSchema = z.strictObject({
-  http: z.string().optional(),
-  webSocket: z.string().optional(),
-  csv: z.string().optional(),
-  headers: z.record(z.string(), z.string()).optional(),
-  everyMs: z.int().min(100).max(5_000).optional(),
-  subscribe: z.json().optional(),
-  speed: z.number().positive().max(1e6).optional(),
-  repeat: z.boolean().optional(),
-});
-
-/** No unit is the default: 1.2 could be either, and a wrong guess would be a hundredfold. */
-const optionsSchema = z.strictObject({
-  rows: z.string().default("$"),
-  name: z.string(),
-  forward: z.string(),
-  volatility: z.string(),
-  unit: z.enum(["percent", "fraction"]),
-});
-
-const schema = z.strictObject({
-  sources: z.record(z.string(), sourceSchema),
-  feeds: z.record(z.string(), z.record(z.string(), z.string())),
-  sourcesMin: z.int().min(1).max(SOURCES_MAX).default(SOURCES_MIN_DEFAULT),
-  options: z.record(z.string(), z.record(z.string(), optionsSchema)).default({}),
-  optionSourcesMin: z.int().min(1).max(SOURCES_MAX).optional(),
-});
-
-type Environment = Readonly<Record<string, string | undefined>>;
-
-interface Definition {
-  readonly given: z.infer<typeof sourceSchema>;
-  /** A path or a column for each feed that uses the source. */
-  readonly selectors: readonly (readonly [symbol: string, selector: string])[];
-  readonly chains: readonly (readonly [symbol: string, given: z.infer<typeof optionsSchema>])[];
-  readonly directory: string;
-  readonly environment: Environment;
-  readonly refuse: (message: string) => never;
 }
 
 /** Also reads the CSV files. Throws CommandFailure "usage". */
@@ -74,97 +28,53 @@ export async function readReporterConfig(path: string, environment: Environment)
   const refuse = (message: string): never => {
     throw usageFailure(`the reporter's configuration ${path}: ${message}`);
   };
-  const config = await readJsonFile(path, "the reporter's configuration", schema, refuse);
-  const { sourcesMin, optionSourcesMin = sourcesMin } = config;
-  const names = Object.keys(config.sources);
-  const feeds = feedsOf(config.feeds, { key: "feeds", names, least: ["sourcesMin", sourcesMin], refuse });
-  const options = feedsOf(config.options, { key: "options", names, least: ["optionSourcesMin", optionSourcesMin], refuse });
-  const unpriced = options.find(({ symbol }) => !feeds.some((each) => each.symbol === symbol));
-  if (unpriced !== undefined) refuse(`options: ${unpriced.symbol} must be one of "feeds" too`);
-  if (feeds.length === 0) refuse("feeds: name at least one");
+  const file = await readJsonFile(path, "the reporter's configuration", fileSchema, refuse);
+  const { sourcesMin, optionSourcesMin = sourcesMin, frozen } = file;
+  const own = Array.isArray(file.sources) ? {} : file.sources;
+  const names = Object.keys(own);
   if (names.length > SOURCES_MAX) refuse(`sources: name at most ${SOURCES_MAX}`);
+  // A misspelt name would leave the preset at its default address.
+  for (const name of Object.keys(file.presets)) presetOf(name, (text) => refuse(`presets: ${text}`));
+  const { feeds, rates, rateSourcesMin } = planFeeds(file, { names, refuse });
+  const conversions = new Map([...feeds, ...rates]);
+  const options = optionsOf(file, { names, feeds, least: optionSourcesMin, refuse });
   const sources = new Map<string, Source>();
-  for (const [name, given] of Object.entries(config.sources)) {
-    const [selectors, chains] = [usesOf(name, feeds), usesOf(name, options)];
-    const definition = { given, selectors, chains, directory: dirname(path), environment };
-    if (selectors.length + chains.length > 0)
-      sources.set(name, await sourceOf({ ...definition, refuse: (text) => refuse(`sources.${name}: ${text}`) }));
+  for (const name of new Set([...names, ...PRESETS.keys()])) {
+    const [uses, chains] = [usesOf(name, conversions), usesOf(name, options)];
+    if (uses.length + chains.length === 0) continue;
+    const given = own[name];
+    const scope = { environment, refuse: (text: string) => refuse(`${given === undefined ? "presets" : "sources"}.${name}: ${text}`) };
+    const defined =
+      given === undefined
+        ? definePreset(name, { ...scope, uses: uses.map(([symbol, { pair = "" }]) => [symbol, pair]), settings: file.presets[name] ?? {} })
+        : { given, selectors: uses.map(([symbol, { selector }]) => [symbol, selector] as const), pairs: new Map<string, string>() };
+    sources.set(name, await sourceOf({ ...scope, ...defined, chains, directory: dirname(path) }));
   }
-  const [symbols = [], optionSymbols = []] = [feeds, options].map((each) => each.map(({ symbol }) => symbol));
-  return { symbols, sources, sourcesMin, optionSymbols, optionSourcesMin };
+  const [symbols = [], rateSymbols = [], optionSymbols = []] = [feeds, rates, options].map((each) => [...each.keys()]);
+  return { symbols, sources, sourcesMin, rates: rateSymbols, rateSourcesMin, conversions, frozen, optionSymbols, optionSourcesMin };
 }
 
-type Feeds<Selector> = readonly { readonly symbol: string; readonly selectors: Readonly<Record<string, Selector>> }[];
-
-/** Checks the section `key` of the file. `names` are those of the sources. */
-function feedsOf<Selector>(
-  section: Readonly<Record<string, Readonly<Record<string, Selector>>>>,
+function optionsOf(
+  file: GivenFile,
   {
-    key,
     names,
-    least: [setting, least],
+    feeds,
+    least,
     refuse,
-  }: Pick<Definition, "refuse"> & { readonly key: string; readonly names: readonly string[]; readonly least: readonly [string, number] },
-): Feeds<Selector> {
-  const feeds = Object.entries(section).map(([symbol, selectors]) => ({ symbol: symbol.toUpperCase(), selectors }));
-  for (const [at, { symbol, selectors }] of feeds.entries()) {
-    const used = Object.keys(selectors);
-    const unknown = used.find((name) => !names.includes(name));
-    if (!isFeedSymbol(symbol)) refuse(`${key}: ${JSON.stringify(symbol)} is not ${FEED_SYMBOL_RULE}`);
-    if (feeds.findIndex((other) => other.symbol === symbol) < at) refuse(`${key}: ${symbol} is named twice`);
-    if (unknown !== undefined) refuse(`${key}.${symbol}: there is no source ${JSON.stringify(unknown)}${meantHint(unknown, names)}`);
-    if (used.length < least) refuse(`${key}.${symbol}: name at least ${least} sources, or lower "${setting}"`);
+  }: { readonly names: readonly string[]; readonly feeds: Feeds; readonly least: number; readonly refuse: Refuse },
+): ReadonlyMap<string, ReadonlyMap<string, GivenOptions>> {
+  const options = new Map<string, ReadonlyMap<string, GivenOptions>>();
+  for (const [name, given] of Object.entries(file.options)) {
+    const symbol = checkSymbol(name, { isTaken: (each) => options.has(each), refuse: (text) => refuse(`options: ${text}`) });
+    const used = Object.keys(given);
+    const unknown = used.find((each) => !names.includes(each));
+    if (unknown !== undefined) refuse(`options.${symbol}: ${noSuchSource(unknown, names)}`);
+    if (used.length < least) refuse(`options.${symbol}: name at least ${least} sources, or lower "optionSourcesMin"`);
+    if (!feeds.has(symbol)) refuse(`options: ${symbol} must be one of "feeds" too`);
+    options.set(symbol, new Map(Object.entries(given)));
   }
-  return feeds;
+  return options;
 }
 
-const usesOf = <Selector>(source: string, feeds: Feeds<Selector>) =>
-  feeds.flatMap(({ symbol, selectors }) => (Object.hasOwn(selectors, source) ? [[symbol, selectors[source] as Selector] as const] : []));
-
-function optionPathsOf({ chains, refuse }: Pick<Definition, "chains" | "refuse">): ReadonlyMap<string, OptionPaths> {
-  return new Map(
-    chains.map(([symbol, given]) => {
-      const pathOf = (key: keyof typeof given) =>
-        parsePath(given[key]) ?? refuse(`"${key}" of the options of ${symbol} needs ${PATH_RULE}`);
-      return [
-        symbol,
-        { rows: pathOf("rows"), name: pathOf("name"), forward: pathOf("forward"), volatility: pathOf("volatility"), unit: given.unit },
-      ];
-    }),
-  );
-}
-
-async function sourceOf({ given, selectors, chains, directory, environment, refuse }: Definition): Promise<Source> {
-  const [kind, second] = (["http", "webSocket", "csv"] as const).filter((each) => given[each] !== undefined);
-  if (kind === undefined || second !== undefined) return refuse('give exactly one of "http", "webSocket" and "csv"');
-  const foreign = Object.keys(given).find((key) => key !== kind && !KEYS_BY_KIND[kind].some((each) => each === key));
-  if (foreign !== undefined) refuse(`"${foreign}" does not go with "${kind}"`);
-  const expand = (text: string): string =>
-    text.replace(/\$\{(\w+)\}/g, (_, name: string) => environment[name] || refuse(`the environment variable ${name} is not set`));
-  const address = expand(given[kind] ?? "");
-  if (kind === "csv") {
-    if (chains.length > 0) refuse('options come from "http" and "webSocket" sources only');
-    const table = await readPriceFile(resolve(directory, address));
-    const series = new Map(selectors.map(([symbol, column]) => [symbol, table.series(column)]));
-    return csvSource({ series, speed: given.speed ?? 1, repeats: given.repeat ?? false });
-  }
-  const url = URL.parse(address);
-  const protocols = kind === "http" ? ["http:", "https:"] : ["ws:", "wss:"];
-  if (url === null || !protocols.includes(url.protocol)) return refuse(`"${kind}" must begin with ${protocols.join("// or ")}//`);
-  if (url.username !== "" || url.password !== "") refuse('put the user and password into an "Authorization" header');
-  url.hash = "";
-  const headers = Object.fromEntries(Object.entries(given.headers ?? {}).map(([name, value]) => [name, expand(value).trim()]));
-  if (Object.entries(headers).some(([name, value]) => !/^[\w-]+$/.test(name) || /[^ -~]/.test(value)))
-    refuse("a header has a character that HTTP does not allow");
-  const paths = new Map(selectors.map(([symbol, text]) => [symbol, parsePath(text) ?? refuse(`${symbol} needs ${PATH_RULE}`)]));
-  const optionPaths = optionPathsOf({ chains, refuse });
-  if (kind === "http") return httpSource({ url: url.href, headers, paths, optionPaths, everyMs: given.everyMs ?? 1_000 });
-  const messages = [given.subscribe ?? []]
-    .flat()
-    .map((message) =>
-      typeof message === "string"
-        ? expand(message)
-        : JSON.stringify(message, (_, each: unknown) => (typeof each === "string" ? expand(each) : each)),
-    );
-  return webSocketSource({ url: url.href, headers, paths, optionPaths, messages });
-}
+const usesOf = <Given>(source: string, feeds: ReadonlyMap<string, ReadonlyMap<string, Given>>) =>
+  [...feeds].flatMap(([symbol, uses]) => (uses.has(source) ? [[symbol, uses.get(source) as Given] as const] : []));

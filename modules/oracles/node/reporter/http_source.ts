@@ -1,23 +1,28 @@
 /** A source that polls an HTTP address for JSON (X89). */
 
 import { Buffer } from "node:buffer";
-import { type PathStep, priceAt } from "./json_path.ts";
 import { type OptionPaths, optionsIn } from "./option_board.ts";
 import { SOURCE_AGE_MS_MAX } from "./price_board.ts";
+import { quoteIn, type Selector } from "./quote.ts";
 import type { Failed, Source, SourceContext } from "./source.ts";
-import { jsonOf, networkReasonOf, RESPONSE_BYTES_MAX, repeatWithBackoff, statusReasonOf, TOO_LARGE } from "./source.ts";
+import { decodeBody, jsonOf, networkReasonOf, RESPONSE_BYTES_MAX, refusalOf, repeatWithBackoff, TOO_LARGE } from "./source.ts";
 
-export interface HttpOptions {
+export interface HttpRequest {
   readonly url: string;
   readonly headers: Readonly<Record<string, string>>;
+  /** With a body, also an empty one, the request is a POST. */
+  readonly body?: string | undefined;
+}
+
+export interface HttpOptions extends HttpRequest {
   /** By the symbol of the feed. */
-  readonly paths: ReadonlyMap<string, readonly PathStep[]>;
+  readonly selectors: ReadonlyMap<string, Selector>;
   readonly optionPaths: ReadonlyMap<string, OptionPaths>;
   readonly everyMs: number;
 }
 
 interface Downloaded {
-  readonly body: Uint8Array;
+  readonly json: unknown;
   /** RFC 9111: how long a cache has held it. */
   readonly ageMs: number;
 }
@@ -32,16 +37,14 @@ async function poll(options: HttpOptions, context: SourceContext): Promise<Faile
   const askedMs = performance.now();
   const downloaded = await download(options, context);
   if ("reason" in downloaded) return downloaded;
-  const { body, ageMs } = downloaded;
+  const { json, ageMs } = downloaded;
   if (ageMs > SOURCE_AGE_MS_MAX) return { reason: `sent a cached response that is over ${SOURCE_AGE_MS_MAX / 1_000} s old` };
   const atMs = askedMs - ageMs;
-  const json = jsonOf(body);
-  if (json === undefined) return { reason: body.length === 0 ? "sent an empty response" : "sent no JSON" };
   const missing: string[] = [];
-  for (const [symbol, path] of options.paths) {
-    const price = priceAt(json, path);
-    if (price === undefined) missing.push(symbol);
-    else context.onPrice({ symbol, price, atMs });
+  for (const [symbol, selector] of options.selectors) {
+    const quote = quoteIn(json, selector, atMs);
+    if (quote === undefined) missing.push(symbol);
+    else context.onPrice({ symbol, ...quote });
   }
   const quotes = optionsIn(json, options.optionPaths);
   if (quotes.length > 0) context.onOptions({ quotes, atMs });
@@ -52,21 +55,26 @@ async function poll(options: HttpOptions, context: SourceContext): Promise<Faile
         ? `has no price above 0 at the path of ${missing.join(", ")}`
         : `has no option of ${unquoted.join(", ")} with a name, a forward and a volatility from 1% to 1,000% at their paths`,
   };
-  if (missing.length === options.paths.size && quotes.length === 0) return failed;
+  if (missing.length === options.selectors.size && quotes.length === 0) return failed;
   // The other feeds must not wait for one that is missing.
   if (missing.length + unquoted.length > 0) context.onFailure(failed);
   return undefined;
 }
 
-async function download({ url, headers }: HttpOptions, { signal, times }: SourceContext): Promise<Downloaded | Failed> {
+export async function download({ url, headers, body }: HttpRequest, { signal, times }: SourceContext): Promise<Downloaded | Failed> {
   const request = new AbortController();
   const abort = (): void => request.abort();
   const timer = setTimeout(abort, times.deadlineMs);
   signal.addEventListener("abort", abort);
   try {
     // A redirect would carry the headers, which may hold a key, to an address that the operator has not named.
-    const response = await fetch(url, { headers, redirect: "manual", signal: request.signal });
-    if (!response.ok) return { reason: statusReasonOf(response.status), retryAfter: response.headers.get("retry-after") };
+    const response = await fetch(url, {
+      ...(body !== undefined && { method: "POST", body }),
+      headers,
+      redirect: "manual",
+      signal: request.signal,
+    });
+    if (!response.ok) return refusalOf(response.status, response.headers.get("retry-after"));
     const chunks: Uint8Array[] = [];
     let length = 0;
     for await (const chunk of (response.body ?? []) as AsyncIterable<Uint8Array>) {
@@ -74,7 +82,11 @@ async function download({ url, headers }: HttpOptions, { signal, times }: Source
       if (length > RESPONSE_BYTES_MAX) return { reason: TOO_LARGE };
       chunks.push(chunk);
     }
-    return { body: Buffer.concat(chunks), ageMs: 1_000 * Number(/^\d+/.exec(response.headers.get("age") ?? "")?.[0] ?? 0) };
+    const text = decodeBody(Buffer.concat(chunks));
+    if (typeof text !== "string") return text;
+    const json = jsonOf(text);
+    if (json === undefined) return { reason: length === 0 ? "sent an empty response" : "sent no JSON" };
+    return { json, ageMs: 1_000 * Number(/^\d+/.exec(response.headers.get("age") ?? "")?.[0] ?? 0) };
   } catch (error) {
     return { reason: request.signal.aborted ? `did not respond within ${times.deadlineMs} ms` : networkReasonOf(error) };
   } finally {

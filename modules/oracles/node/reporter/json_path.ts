@@ -2,6 +2,8 @@
 
 export type PathStep = { readonly key: string } | { readonly field: string; readonly equals: string };
 
+export type Path = readonly PathStep[];
+
 export const PATH_RULE = 'a path such as "data[0].last" or "[symbol=BTCUSD].price"';
 
 /** Undefined if the text is no path. `$` alone names the whole value. */
@@ -18,15 +20,21 @@ export function parsePath(text: string): readonly PathStep[] | undefined {
   return text === "" ? undefined : steps;
 }
 
-/** `[field=value]` takes the first such item of a list, or lets such an object pass. */
+/** X184: `[field=value]` takes the first such item of a list, or else lets such an object or list pass. The field `$` is the value itself. */
 export function valueAt(json: unknown, path: readonly PathStep[]): unknown {
   let value = json;
   for (const step of path) {
     if ("key" in step) value = memberOf(value, step.key);
-    else value = (Array.isArray(value) ? value : [value]).find((item) => textOf(memberOf(item, step.field)) === step.equals);
+    else {
+      const fits = (item: unknown): boolean =>
+        textOf(memberOf(item, step.field) ?? (step.field === "$" ? item : undefined)) === step.equals;
+      value = (Array.isArray(value) ? value.find(fits) : undefined) ?? (fits(value) ? value : undefined);
+    }
   }
   return value;
 }
+
+export const hasPath = (json: unknown, path: Path | undefined): boolean => path !== undefined && valueAt(json, path) !== undefined;
 
 /** A number above 0, or text that is one. */
 export function priceAt(json: unknown, path: readonly PathStep[]): number | undefined {
@@ -35,7 +43,8 @@ export function priceAt(json: unknown, path: readonly PathStep[]): number | unde
   return price > 0 && price < Infinity ? price : undefined;
 }
 
-const textOf = (value: unknown): string | undefined => (["string", "number", "boolean"].includes(typeof value) ? String(value) : undefined);
+export const textOf = (value: unknown): string | undefined =>
+  ["string", "number", "boolean"].includes(typeof value) ? String(value) : undefined;
 
 function memberOf(value: unknown, key: string): unknown {
   if (Array.isArray(value)) return /^-?\d+$/.test(key) ? value.at(Number(key)) : undefined;

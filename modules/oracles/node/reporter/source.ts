@@ -2,12 +2,15 @@
  *  failure is our own text, never its address or response. */
 
 import { setTimeout as wait } from "node:timers/promises";
+import { gunzipSync } from "node:zlib";
 import { systemCodeOf } from "../../../../node/command/failure.ts";
 import type { OptionQuote } from "./option_board.ts";
 
 export const RESPONSE_BYTES_MAX = 1024 * 1024;
 export const TOO_LARGE = "sent more than 1 MiB at once";
 const RETRY_AFTER_MS_MAX = 600_000;
+/** X185: exchanges answer 418 to an address that they have banned, for up to three days. */
+const BAN = { status: 418, msMax: 3 * 86_400_000 } as const;
 
 export interface SourceTimes {
   /** For a response, or for the handshake of a WebSocket. */
@@ -20,11 +23,19 @@ export interface SourceTimes {
 
 export const SOURCE_TIMES: SourceTimes = { deadlineMs: 3_000, silenceMs: 30_000, backoffMsMin: 500, backoffMsMax: 30_000 };
 
+export interface Observed {
+  readonly symbol: string;
+  readonly price: number;
+  /** When the price was last known to hold, on the clock of `performance.now`. */
+  readonly atMs: number;
+  /** X180: when the source sent it, if a heartbeat has renewed it since. */
+  readonly quotedMs?: number;
+}
+
 export interface SourceContext {
   readonly signal: AbortSignal;
   readonly times: SourceTimes;
-  /** `atMs` is on the clock of `performance.now`. */
-  onPrice(observed: { readonly symbol: string; readonly price: number; readonly atMs: number }): void;
+  onPrice(observed: Observed): void;
   /** Only a source that the configuration names under "options" calls it. */
   onOptions(observed: { readonly quotes: readonly OptionQuote[]; readonly atMs: number }): void;
   /** `retryMs` is undefined if the source goes on without a pause, or has ended. */
@@ -36,8 +47,8 @@ export type Source = (context: SourceContext) => Promise<void>;
 
 export interface Failed {
   readonly reason: string;
-  /** The header of the response, if there was one. */
-  readonly retryAfter?: string | null | undefined;
+  /** The least pause that the response asked for. */
+  readonly retryAfterMs?: number;
   /** The attempt worked for so long before it failed that earlier failures are forgotten. */
   readonly hasWorked?: boolean;
 }
@@ -53,7 +64,7 @@ export async function repeatWithBackoff(
     if (signal.aborted) return;
     failures = failed === undefined ? 0 : failed.hasWorked === true ? 1 : failures + 1;
     const backoffMs = Math.min(times.backoffMsMax, Math.max(everyMs, times.backoffMsMin) * 2 ** (failures - 1));
-    const retryMs = failed === undefined ? dueMs - performance.now() : Math.max(backoffMs, retryAfterMsOf(failed.retryAfter ?? ""));
+    const retryMs = failed === undefined ? dueMs - performance.now() : Math.max(backoffMs, failed.retryAfterMs ?? 0);
     if (failed !== undefined) onFailure({ reason: failed.reason, retryMs });
     await pause(retryMs, signal);
   }
@@ -68,14 +79,23 @@ export async function pause(ms: number, signal: AbortSignal): Promise<void> {
   }
 }
 
-/** RFC 9110: seconds, or a date. */
-function retryAfterMsOf(header: string): number {
-  const ms = /^\d+(\.\d+)?$/.test(header) ? 1_000 * Number(header) : Date.parse(header) - Date.now();
-  return Number.isNaN(ms) ? 0 : Math.min(ms, RETRY_AFTER_MS_MAX);
-}
+const STATUS_HINTS: Readonly<Record<number, string>> = {
+  401: "a key is missing or wrong",
+  [BAN.status]: "banned for too many requests",
+  429: "too many requests",
+  451: "it does not serve this country",
+};
 
-export const statusReasonOf = (status: number): string =>
-  `responded with HTTP ${status}${status === 429 ? " (too many requests)" : status >= 300 && status < 400 ? " (redirects are not followed)" : ""}`;
+/** RFC 9110: `Retry-After` has seconds, or a date. */
+export function refusalOf(status: number, retryAfter: string | null | undefined): Failed {
+  const header = retryAfter ?? "";
+  const ms = /^\d+(\.\d+)?$/.test(header) ? 1_000 * Number(header) : Date.parse(header) - Date.now();
+  const hint = status >= 300 && status < 400 ? "redirects are not followed" : STATUS_HINTS[status];
+  return {
+    reason: `responded with HTTP ${status}${hint === undefined ? "" : ` (${hint})`}`,
+    retryAfterMs: Number.isNaN(ms) ? 0 : Math.min(ms, status === BAN.status ? BAN.msMax : RETRY_AFTER_MS_MAX),
+  };
+}
 
 /** A runtime's message may repeat the address, so only the code is kept. */
 export function networkReasonOf(error: unknown): string {
@@ -83,10 +103,21 @@ export function networkReasonOf(error: unknown): string {
   return `the connection failed${code !== undefined && /^[A-Z_0-9]{1,40}$/.test(code) ? ` (${code})` : ""}`;
 }
 
-/** Undefined if the bytes are no JSON. The parser's message is dropped, because it quotes them. */
-export function jsonOf(bytes: Uint8Array): unknown {
+/** X184: the text of a response or message. The limit on its size also holds after gzip is unpacked. */
+export function decodeBody(bytes: Uint8Array): string | Failed {
   try {
-    return JSON.parse(new TextDecoder().decode(bytes));
+    return new TextDecoder().decode(
+      bytes[0] === 0x1f && bytes[1] === 0x8b ? gunzipSync(bytes, { maxOutputLength: RESPONSE_BYTES_MAX }) : bytes,
+    );
+  } catch (error) {
+    return { reason: error instanceof RangeError ? TOO_LARGE : "sent damaged gzip" };
+  }
+}
+
+/** Undefined if the text is no JSON. The parser's message is dropped, because it quotes the text. */
+export function jsonOf(text: string): unknown {
+  try {
+    return JSON.parse(text);
   } catch {
     return undefined;
   }

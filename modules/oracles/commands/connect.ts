@@ -1,0 +1,94 @@
+/** The reporter's connection to the chain. X186: it waits for the plan that activates the oracles, and fails over between nodes. */
+
+import type { Client } from "../../../client/index.ts";
+import { fail, unanswered } from "../../../client/modules/failures.ts";
+import type { Nodes } from "../../../client/modules/nodes.ts";
+import { options as series } from "../../../client/options/index.ts";
+import { type OraclesClient, oracles } from "../../../client/oracles/index.ts";
+import { clientOf, type TrustChoice } from "../../../node/cli/client.ts";
+import { readSigner, type SignerChoice } from "../../../node/cli/testnet_account.ts";
+import { usageFailure } from "../../../node/command/failure.ts";
+import { disableDebuggerSignal } from "../../../node/command/signals.ts";
+import { REPORT_AGE_MS_MAX } from "../../../types/oracles/feeds.ts";
+import { oracles as api } from "../../../types/oracles/oracles.ts";
+import { modulesRoute } from "../../../types/rpc/module_routes.ts";
+import { pause } from "../node/reporter/source.ts";
+import type { Reporting } from "./reporting.ts";
+
+export type ChainChoice = TrustChoice & SignerChoice & { readonly otherNode?: readonly string[] };
+
+interface Connecting extends Pick<Reporting, "config" | "signal" | "log"> {
+  /** Called when a wait for an upgrade plan begins. */
+  readonly onWait: () => void;
+}
+
+/** With several nodes, a report must reach a second one before it is too old to count. */
+const FAILOVER_MS = 2_000;
+const POLL_MS = 1_000;
+
+/** Undefined if the signal aborted during the wait. Throws ClientError and CommandFailure. */
+export async function connect(choice: ChainChoice, connecting: Connecting) {
+  disableDebuggerSignal();
+  const { config, signal, log } = connecting;
+  const { symbols, optionSymbols } = config;
+  const { otherNode: others = [] } = choice;
+  const account = await readSigner(choice);
+  const plain = clientOf({ ...choice, others, ...(others.length > 0 && { requestDeadlineMs: FAILOVER_MS }) }, account);
+  const nodes = nodesOf(plain);
+  await awaitActivation(nodes, connecting);
+  if (signal.aborted) return undefined;
+  const { oracles: client, options } = plain.use(oracles).use(series);
+  const feeds = await Promise.all(symbols.map((symbol) => client.feed(symbol)));
+  const own = (await client.list()).filter(({ reporters }) => reporters.some(({ reporter }) => reporter === account.id));
+  const foreign = symbols.filter((symbol) => !own.some((feed) => feed.symbol === symbol));
+  const advice = `${account.id} is no reporter of ${foreign.join(", ")}; the venue adds it with "sealstone feed set"`;
+  if (foreign.length === symbols.length) throw usageFailure(advice);
+  if (foreign.length > 0) log(advice);
+  log(`reporting ${symbols.join(", ")} as ${account.id}`);
+  const decimals = new Map(feeds.map((each) => [each.symbol, each.decimals]));
+  const withOptions = new Map([...decimals].filter(([symbol]) => optionSymbols.includes(symbol)));
+  return { oracles: withFailover(client, nodes), decimals, surfaces: { options, decimals: withOptions } };
+}
+
+const nodesOf = (client: Client): Nodes => client.use({ name: "nodes", extend: (_, { nodes }) => nodes }).nodes;
+
+/** Returns at once if no plan activates the module, so that the next request says why. Nodes restart before an upgrade, so once the
+ *  wait has begun it outlasts their silence. */
+async function awaitActivation(nodes: Nodes, { signal, log, onWait }: Connecting): Promise<void> {
+  const isOurs = ({ id }: { readonly id: number }): boolean => id === api.id;
+  for (let awaited: number | undefined; !signal.aborted; await pause(POLL_MS, signal)) {
+    const planned: number[] = [];
+    const result = await nodes.ask(async (node) => {
+      const answer = await node.call(modulesRoute, {}, { signal });
+      if (!answer.ok) return unanswered(answer.failure);
+      const { modules, plan } = answer.value;
+      if (plan?.modules.some(isOurs) === true) planned.push(plan.height);
+      return modules.some(isOurs) ? answer : fail("moduleInactive", "");
+    }, signal);
+    const height = planned[0] ?? (!result.ok && result.reason === "unanswered" ? awaited : undefined);
+    if (result.ok || height === undefined) return;
+    if (height !== awaited) log(`waiting for height ${height}, at which an upgrade plan activates the price feeds`);
+    if (awaited === undefined) onWait();
+    awaited = height;
+  }
+}
+
+/** The client leaves a node that does not answer. This also leaves one that answers but is cut off or far behind. */
+function withFailover(client: OraclesClient, nodes: Nodes): Pick<OraclesClient, "report"> {
+  let movedMs = -Infinity;
+  return {
+    async report(prices, options) {
+      const [first, next] = nodes.inOrder();
+      try {
+        return await client.report(prices, options);
+      } catch (error) {
+        // Up to five reports are under way, and they must not move on once each.
+        if (next !== undefined && nodes.inOrder()[0] === first && performance.now() - movedMs > REPORT_AGE_MS_MAX) {
+          nodes.prefer(next);
+          movedMs = performance.now();
+        }
+        throw error;
+      }
+    },
+  };
+}
