@@ -1,8 +1,7 @@
 /** X180: the prices that one connection has sent. Its heartbeats renew them for a limited time; those of another connection never do. */
 
 import { hasPath, type Path } from "./json_path.ts";
-import { mentions, type Quote, quoteIn, type Selector } from "./quote.ts";
-import type { Observed } from "./source.ts";
+import { mentions, type Observed, type Quote, quoteIn, type Selector } from "./quote.ts";
 
 export interface Renewal {
   /** By the symbol of the feed. */

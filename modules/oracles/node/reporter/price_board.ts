@@ -1,7 +1,7 @@
 /** The newest price of each source for each feed. X89: a feed's price is the lower median of enough sources that spoke within 10 s.
  *  X181: a frozen source does not count. X182: prices are converted before the median. */
 
-import type { Observed } from "./source.ts";
+import type { Observed } from "./quote.ts";
 
 export const SOURCE_AGE_MS_MAX = 10_000;
 export const FROZEN_DEFAULT: Frozen = { afterMs: 60_000, percent: 0.5 };

@@ -20,6 +20,15 @@ export interface Quote {
   readonly atMs: number;
 }
 
+export interface Observed {
+  readonly symbol: string;
+  readonly price: number;
+  /** When the price was last known to hold, on the clock of `performance.now`. */
+  readonly atMs: number;
+  /** X180: when the source sent it, if a heartbeat has renewed it since. */
+  readonly quotedMs?: number;
+}
+
 /** The middle of a wider book says little about the price. */
 const ASK_PER_BID_MAX = 1.1;
 

@@ -5,6 +5,7 @@ import { setTimeout as wait } from "node:timers/promises";
 import { gunzipSync } from "node:zlib";
 import { systemCodeOf } from "../../../../node/command/failure.ts";
 import type { OptionQuote } from "./option_board.ts";
+import type { Observed } from "./quote.ts";
 
 export const RESPONSE_BYTES_MAX = 1024 * 1024;
 export const TOO_LARGE = "sent more than 1 MiB at once";
@@ -22,15 +23,6 @@ export interface SourceTimes {
 }
 
 export const SOURCE_TIMES: SourceTimes = { deadlineMs: 3_000, silenceMs: 30_000, backoffMsMin: 500, backoffMsMax: 30_000 };
-
-export interface Observed {
-  readonly symbol: string;
-  readonly price: number;
-  /** When the price was last known to hold, on the clock of `performance.now`. */
-  readonly atMs: number;
-  /** X180: when the source sent it, if a heartbeat has renewed it since. */
-  readonly quotedMs?: number;
-}
 
 export interface SourceContext {
   readonly signal: AbortSignal;
