@@ -106,6 +106,7 @@ export type {
 export type { MarginDeposit } from "./margin/accounts.ts";
 export { type MarginClient, margin } from "./margin/index.ts";
 export type { MarginOrder, MarginOrderResult, TriggerRequest } from "./margin/orders.ts";
+export type { ProfitTermsView, WithdrawalsView } from "./margin/profits.ts";
 export type { BackstopView, MarginNotice, ProvenPosition, RiskView } from "./margin/reads.ts";
 export type { ContractTerms, NewContract } from "./margin/venue.ts";
 export type { AccountAtRisk, ContractView, HealthView, PositionView, TriggerView } from "./margin/views.ts";

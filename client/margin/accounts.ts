@@ -52,7 +52,7 @@ export async function withdraw(context: MarginContext, request: MarginRequest<{ 
   const money = (grains: number): string => `${formatGrains(quote, grains)} ${quote.symbol}`;
   const grains = amount === "all" ? withdrawable : grainsOf(quote, amount, "amount");
   if (grains === 0 || grains > withdrawable) {
-    const why = " Positions and orders keep their margin, a stale index stops withdrawals, and profits share an allowance that refills.";
+    const why = " Positions and orders keep their margin, a stale index stops withdrawals, and profit has to wait.";
     const most = `Of an equity of ${money(equity)}, ${money(withdrawable)} can be withdrawn now.`;
     throw notSent("freeTooLow", withdrawable < equity ? most + why : most);
   }

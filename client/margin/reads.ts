@@ -23,7 +23,8 @@ export interface RiskView {
   readonly accounts: readonly views.AccountAtRisk[];
   /** Since the module was activated: forced fills, takeovers, accounts that passed to the funds, and positions that were deleveraged. */
   readonly totals: Readonly<Record<"liquidated" | "takenOver" | "bankrupt" | "deleveraged", number>> & { readonly fundPaid: string };
-  /** All margin money, the venue's uncollected fees, and what is left of the allowance for withdrawing profits. */
+  /** All margin money, the venue's uncollected fees, and what is left of the allowance for withdrawing profits, which is 0 from
+   *  revision 1 on. */
   readonly held: string;
   readonly fees: string;
   readonly allowance: string;

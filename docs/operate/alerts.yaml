@@ -138,3 +138,15 @@ groups:
         labels: { severity: page }
         annotations:
           summary: "A fund in asset {{ $labels.asset }} has reached its floor, and winning positions were closed."
+      - alert: ProfitsFrozen
+        expr: max by (job) (sealstone_margin_profits_frozen) == 1
+        labels: { severity: ticket }
+        annotations:
+          summary: "No profit is released for withdrawal: the guardian has frozen it, or the waiting time has just changed."
+          action: See until when with "sealstone margin risk".
+      - alert: LendingPoolBelowZero
+        expr: min by (job, asset) (sealstone_lending_pool_grains) < 0
+        labels: { severity: page }
+        annotations:
+          summary: "The lending pool of asset {{ $labels.asset }} is below zero, so margin accounts hold more than can be paid out."
+          action: The venue's uncollected fees pay for it. See "sealstone lend pools", and bid for the collateral that it has seized.

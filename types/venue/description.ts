@@ -2,6 +2,7 @@
 
 import { formatPercent, formatSteps, formatUnits, type Step, stepOfDecimals, trimZeros } from "../assets/units.ts";
 import { toHex } from "../bytes.ts";
+import { PROFIT_TERMS } from "../margin/contracts.ts";
 import { grainOf } from "../markets/listing.ts";
 import type { Admission } from "../markets/markets.ts";
 import type { ModuleApi, Values } from "../modules/declaration.ts";
@@ -30,6 +31,9 @@ export interface Description {
   readonly terms: Readonly<Record<string, string>>;
 }
 
+/** X161. */
+const PROFIT_TERM_NAMES: Readonly<Record<string, string>> = { "margin.setTerms": "profitWait", "margin.lowerCap": "profitFreeze" };
+
 export function describeAnnouncement(announced: Announced, names: ChainNames): Description {
   const onMarkets = venueOperationOf(announced);
   if (onMarkets !== undefined) return { operation: `markets.${onMarkets.type}`, terms: termsOnMarkets(onMarkets, names) };
@@ -38,8 +42,11 @@ export function describeAnnouncement(announced: Announced, names: ChainNames): D
   const values = layout?.bytes === announced.payload.length ? layout.decode(announced.payload, 0) : undefined;
   if (values === undefined)
     return { operation: `module ${announced.module}, operation ${announced.operation}`, terms: { payload: toHex(announced.payload) } };
+  const operation = `${api?.name}.${layout?.name}`;
+  const profitTerm = values.market === PROFIT_TERMS ? PROFIT_TERM_NAMES[operation] : undefined;
+  if (profitTerm !== undefined) return { operation, terms: { [profitTerm]: `${values.capUnits} s` } };
   const terms = Object.keys(values).flatMap((field) => (field === "sizeDecimals" ? [] : [termOf(field, values, names)]));
-  return { operation: `${api?.name}.${layout?.name}`, terms: Object.fromEntries(terms) };
+  return { operation, terms: Object.fromEntries(terms) };
 }
 
 /** The admissions among these announcements, which later ones may rely on. */

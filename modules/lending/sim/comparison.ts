@@ -154,7 +154,8 @@ function borrow(world: FollowedWorld, stream: Stream): void {
   const code = world.send(name, margin.op("withdraw", { subaccount, grains }));
   if (code === "ok" ? !isAllowed : isAllowed && code === "marginTooLow" && holder.positions.length === 0)
     check(`X109: a withdrawal of ${grains} from ${nameOf(holder)} is ${code}`);
-  const interest = code === "ok" ? model.interestOf(borrowed, model.rateOf(books, USD), 1_000 * PERIOD_SECONDS) : 0n;
+  const due = code === "ok" ? model.interestOf(borrowed, model.rateOf(books, USD), 1_000 * PERIOD_SECONDS) : 0n;
+  const interest = changesOf(world.ledger.modules.revision).profitWaits ? min(due, BigInt(paidIn - grains)) : due;
   const charged = world.books.reserve(USD).interest - before.reserve(USD).interest;
   if (BigInt(charged) !== interest) check(`X39: a loan of ${borrowed} cost ${charged}; the model has ${interest}`);
   if (interest > 0n) world.follower?.compared.set("loan", (world.follower.compared.get("loan") ?? 0) + 1);

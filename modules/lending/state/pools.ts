@@ -87,8 +87,11 @@ export function chargeBorrowing(parts: Parts, account: Account, borrowed: number
   const { context, store } = parts;
   const pool = poolOf(parts, account.pool.asset) as LendingPool;
   const { ratePpm } = accrualOf(parts, pool);
-  const grains = Math.min(interestOn(borrowed, { ratePpm, ms: 1_000 * context.parameters.periodSeconds }), equityOf(account));
+  const interest = Math.min(interestOn(borrowed, { ratePpm, ms: 1_000 * context.parameters.periodSeconds }), equityOf(account));
+  // X160: otherwise a loop of loans would pass profit that waits to a lender, who can leave in minutes.
+  const grains = context.changes.profitWaits ? Math.min(interest, account.paidIn) : interest;
   addCash(store, account, -grains);
+  if (context.changes.profitWaits) account.paidIn -= grains;
   addCash(store, pool.account, grains);
   addToTotal(parts, pool.asset, "interest", grains);
 }

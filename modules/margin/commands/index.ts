@@ -10,6 +10,7 @@ import { print } from "../../markets/commands/options.ts";
 import { addMoney, addPositions, addSettings, addStatus } from "./account.ts";
 import { addLiquidation } from "./liquidation.ts";
 import { type Options, readerOf } from "./options.ts";
+import { addProfitTerms, addWithdrawals } from "./profits.ts";
 import { describeContracts, describeRisk } from "./text.ts";
 import { addOrders, addTriggers } from "./trading.ts";
 import { addVenue } from "./venue.ts";
@@ -17,10 +18,10 @@ import { addVenue } from "./venue.ts";
 export const commands: ModuleCommands = {
   add(program) {
     const margin = program.command("margin").description("trade perpetuals, and manage a margin account");
-    for (const add of [addContracts, addStatus, addMoney, addOrders, addTriggers, addSettings, addRisk]) add(margin);
+    for (const add of [addContracts, addStatus, addMoney, addWithdrawals, addOrders, addTriggers, addSettings, addRisk]) add(margin);
     addPositions(program);
     addLiquidation(program);
-    addVenue(program);
+    addProfitTerms(addVenue(program));
   },
   planDraft: async () => ({ contracts: "", ...DEFAULT_CONTRACT_FEES }),
   examples: {
@@ -30,6 +31,7 @@ export const commands: ModuleCommands = {
     "margin notices": ["margin notices --from 1"],
     "margin deposit": ["margin deposit 1000 USD --from 1", "margin deposit 200 --subaccount 2 --isolated --from 1"],
     "margin withdraw": ["margin withdraw 500 --from 1", "margin withdraw all --from 1"],
+    "margin withdrawals": ["margin withdrawals --from 1"],
     "margin move": ["margin move 200 --to 2 --isolated --from 1"],
     "margin buy": ["margin buy 0.05 BTC-PERP --from 1", "margin buy 0.05 BTC-PERP --price 95000 --mode postOnly --from 1"],
     "margin sell": ["margin sell 0.05 BTC-PERP --price 120000 --reduce-only --from 1"],
@@ -47,6 +49,8 @@ export const commands: ModuleCommands = {
     "contract open": ["contract open SOL/USD --tick 0.01 --lot 0.1 --initial-rate 20% --cap 2000000 --from 0"],
     "contract set": ["contract set BTC-PERP --cap 20000000 --from 0"],
     "contract lower-cap": ["contract lower-cap BTC-PERP 1000000 --seed-file guardian.seed"],
+    "contract profit-wait": ["contract profit-wait 12h --from 0"],
+    "contract freeze-profits": ["contract freeze-profits 3d --seed-file guardian.seed"],
     "contract settle": ["contract settle SOL-PERP --from 0"],
     "contract fund": ["contract fund BTC-PERP 200000 --from 0"],
     "contract collect": ["contract collect --from 0"],
@@ -73,7 +77,10 @@ function addRisk(margin: Command): void {
     .addOption(nodeOption())
     .action(async (asset: string | undefined, options: Options & { readonly count?: string }) => {
       const count = integerOf(options.count, { name: "--count", min: 0, max: LISTED_ACCOUNTS_MAX, fallback: 10 });
-      const risk = await orFail(readerOf(options).risk({ asset, count }));
-      print(options, risk, describeRisk(risk));
+      const client = readerOf(options);
+      const risk = await orFail(client.risk({ asset, count }));
+      // A node of an older release lacks this query, and its chain has the allowance.
+      const terms = await client.profitTerms().catch(() => undefined);
+      print(options, risk, describeRisk(risk, terms));
     });
 }

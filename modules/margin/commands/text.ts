@@ -1,8 +1,10 @@
 /** The output of the margin commands. */
 
 import type { AccountAtRisk, ContractView, HealthView, OpenOrderView, PositionView, RiskView, TriggerView } from "../../../client/index.ts";
+import type { ProfitTermsView } from "../../../client/margin/profits.ts";
 import type { BackstopView, MarginNotice, ProvenPosition } from "../../../client/margin/reads.ts";
 import { bandNameOf, HEALTH_WORDS, TRIGGER_WORDS } from "../../../client/margin/views.ts";
+import { formatDuration } from "../../../node/command/duration.ts";
 import { formatTable } from "../../../node/command/result.ts";
 
 const NONE = "-";
@@ -113,7 +115,15 @@ export function describeBackstops(backstops: readonly BackstopView[]): string {
   return table(["account", "subaccount", "cap", "strength"], rows, 1);
 }
 
-export function describeRisk({ asset, contracts, bands, accounts, totals, held, fees, allowance }: RiskView): string {
+/** A row of a table. Undefined on a chain of revision 0. */
+export function describeProfitTerms({ waitSeconds, frozenUntilMs }: ProfitTermsView): string[] | undefined {
+  if (waitSeconds === undefined) return undefined;
+  const frozen = frozenUntilMs === undefined ? "" : `, and is frozen until ${timeOf(frozenUntilMs)}`;
+  return ["profit waits", `${formatDuration(1_000 * waitSeconds)} to ${formatDuration(2_000 * waitSeconds)}${frozen}`];
+}
+
+export function describeRisk(risk: RiskView, terms?: ProfitTermsView): string {
+  const { asset, contracts, bands, accounts, totals, held, fees, allowance } = risk;
   const rows = contracts.map((each) => {
     const { symbol, openInterest, openInterestValue, cap, fund } = each;
     return [symbol, statusOf(each), openInterest, openInterestValue, cap, fund.equity, fund.floor, fund.size];
@@ -125,7 +135,7 @@ export function describeRisk({ asset, contracts, bands, accounts, totals, held, 
     ["bankruptcies", `${totals.bankrupt}, which cost the funds ${totals.fundPaid} ${asset}`],
     ["deleveraged positions", `${totals.deleveraged}`],
     ["margin held", `${held} ${asset}`],
-    ["withdrawal allowance", `${allowance} ${asset}`],
+    (terms && describeProfitTerms(terms)) ?? ["withdrawal allowance", `${allowance} ${asset}`],
     ["uncollected fees", `${fees} ${asset}`],
   ];
   return [

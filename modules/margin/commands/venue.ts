@@ -19,7 +19,8 @@ const withTerms = (command: Command, otherwise: (listed: string) => string): Com
 
 const termsIn = ({ initialRate, cap, takerFee, makerFee }: ContractTerms) => ({ initialRate, cap, takerFee, makerFee, prove: false });
 
-export function addVenue(program: Command): void {
+/** Returns what adds further subcommands. */
+export function addVenue(program: Command): (name: string, about: string) => Command {
   const contract = program.command("contract").description("for the venue: list a perpetual, change its terms, or feed its fund");
   const add = (name: string, about: string): Command => withSigner(contract.command(name).description(about)).addOption(nodeOption());
   const open = add("open", "list a perpetual on a price feed, or announce that")
@@ -66,6 +67,7 @@ export function addVenue(program: Command): void {
     .action(async (asset: string | undefined, options: Options) => {
       report(options, await sent((await signerOf(options)).collectFees({ asset, prove: false })), "paid the fees to the venue");
     });
+  return add;
 }
 
 export function reportGoverned(

@@ -36,6 +36,10 @@ export const node: NodeModule = {
       const samples = () => queryMargin(core, "totals")?.assets.map((each) => [{ asset: `${each.asset}` }, each[field]] as const);
       counter(`margin_${name}`, help, samples, ["asset"]);
     }
+    gauge("margin_profits_frozen", "1 while no profit is released for withdrawal, otherwise 0.", () => {
+      const terms = queryMargin(core, "profitTerms");
+      return terms && Number(terms.frozenUntilMs > 0);
+    });
     gauge("margin_accounts", "Margin accounts.", () => queryMargin(core, "totals")?.accounts);
   },
 };

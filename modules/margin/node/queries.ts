@@ -10,7 +10,10 @@ export type Contract = Output<"contracts">["contracts"][number];
 export type AssetTotals = Output<"totals">["assets"][number];
 
 /** Undefined where the module is not active. */
-export function queryMargin<Name extends "contracts" | "totals">({ declared }: NodeCore, name: Name): Output<Name> | undefined {
+export function queryMargin<Name extends "contracts" | "totals" | "profitTerms">(
+  { declared }: NodeCore,
+  name: Name,
+): Output<Name> | undefined {
   const result = declared?.active.find(({ api }) => api.id === margin.id && api.name === margin.name)?.query(name, {});
   return result?.ok === true ? (result.output as Output<Name> | undefined) : undefined;
 }

@@ -1,14 +1,15 @@
 /** A margin account: equity and margin, positions with their proofs, open orders and triggers. */
 
-import { type Catalog, findMarket, findTradedAsset, type MarketInfo } from "../../../client/catalog.ts";
+import { type Catalog, findMarket, findTradedAsset, formatGrains, type MarketInfo } from "../../../client/catalog.ts";
 import { useVerdict } from "../../../client/dashboard/proof/prove.ts";
 import { Seal } from "../../../client/dashboard/proof/seal.tsx";
 import { priceText, sizeText } from "../../../client/dashboard/units.ts";
-import { capitalized, grouped, numberText } from "../../../client/dashboard/words.ts";
+import { useQuery } from "../../../client/dashboard/use_query.ts";
+import { capitalized, dateText, grouped, numberText } from "../../../client/dashboard/words.ts";
 import { HEALTH_WORDS, healthViewOf, type MarginAccountId, type Output, TRIGGER_WORDS } from "../../../client/margin/views.ts";
 import { priceBeyond, SLIPPAGE_PPM } from "../../../client/market_preview.ts";
 import type { Held } from "../../markets/panel/answers.ts";
-import { Figures, moneyIn, orDash, Table } from "./shown.tsx";
+import { Figures, moneyIn, orDash, readWithdrawals, Table } from "./shown.tsx";
 import type { MarginAct, PositionQuestion } from "./tasks.ts";
 
 interface AccountProps {
@@ -36,11 +37,14 @@ function closingOf({ market, size, mark }: Stored): MarginAct {
 
 export function Account({ node, catalog, id, stored, held, send }: AccountProps) {
   const orders = held?.orders ?? [];
+  const withdrawals = useQuery(node, `margin/queries/withdrawals?owner=${id.owner}&subaccount=${id.subaccount}`, readWithdrawals);
   // The catalog is read less often than the account, and may lack a new contract for a moment.
   const named = [...stored.positions, ...stored.triggers, ...orders];
   if (!named.every(({ market }) => catalog.markets.some((each) => each.market === market))) return null;
   const health = healthViewOf(catalog, id, stored);
-  const money = (amount: string): string => moneyIn(findTradedAsset(catalog, stored.asset), amount);
+  const asset = findTradedAsset(catalog, stored.asset);
+  const money = (amount: string): string => moneyIn(asset, amount);
+  const releases = (withdrawals?.releases ?? []).map(({ grains, atMs }) => [money(formatGrains(asset, grains)), dateText(atMs)]);
   const button = (verb: string, what: string, actOf: () => MarginAct) => (
     <button type="button" aria-label={`${verb} ${what}`} onClick={() => send(actOf)}>
       {verb}
@@ -91,6 +95,13 @@ export function Account({ node, catalog, id, stored, held, send }: AccountProps)
           ],
         ]}
       />
+      {releases.length > 0 && (
+        <Table
+          title={withdrawals?.frozenUntilMs ? "Frozen profit" : "Profit that waits"}
+          heads="Amount|Withdrawable from"
+          rows={releases}
+        />
+      )}
       <Table title="Positions" heads="Position|Entry price|Liquidation price|Profit|Funding paid|Size proven|Action" rows={positions} />
       <Table title="Orders and triggers" heads="Order|Type|Limit|Action" rows={waiting} />
     </>

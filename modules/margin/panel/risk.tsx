@@ -5,10 +5,10 @@ import { type Catalog, formatGrains, type TradedAsset } from "../../../client/ca
 import { ask } from "../../../client/dashboard/ask.ts";
 import { after, whileSeen } from "../../../client/dashboard/attention.ts";
 import { useQuery } from "../../../client/dashboard/use_query.ts";
-import { grouped, numberText, shortHash } from "../../../client/dashboard/words.ts";
+import { dateText, grouped, numberText, shortHash, spanText } from "../../../client/dashboard/words.ts";
 import { objectOf } from "../../../client/json.ts";
 import { bandNameOf, readRisk } from "../../../client/margin/views.ts";
-import { Figures, type Listed, moneyIn, orDash, readAtRisk, readTotals, Table } from "./shown.tsx";
+import { Figures, type Listed, moneyIn, orDash, readAtRisk, readProfitTerms, readTotals, Table } from "./shown.tsx";
 
 interface RiskProps {
   readonly node: string;
@@ -43,6 +43,7 @@ export function Risk(props: RiskProps) {
   const { node, quote, contracts } = props;
   const risk = useRisk(props);
   const totals = useQuery(node, "margin/queries/totals", readTotals)?.assets.find(({ asset }) => asset === quote.asset);
+  const terms = useQuery(node, "margin/queries/profitTerms", readProfitTerms);
   const money = (amount: string): string => moneyIn(quote, amount);
   const grains = (amount: number): string => `${money(formatGrains(quote, amount))} ${quote.symbol}`;
   return (
@@ -51,7 +52,12 @@ export function Risk(props: RiskProps) {
         <Figures
           figures={[
             ["Margin held", grains(totals.held)],
-            ["Withdrawal allowance", grains(totals.allowance)],
+            terms?.waitSeconds
+              ? [
+                  "Profit waits",
+                  terms.frozenUntilMs ? `frozen until ${dateText(terms.frozenUntilMs)}` : spanText(1_000 * terms.waitSeconds),
+                ]
+              : ["Withdrawal allowance", grains(totals.allowance)],
             ["Liquidation fills", numberText(totals.liquidated)],
             ["Takeovers", numberText(totals.takenOver)],
             ["Bankruptcies", numberText(totals.bankrupt)],

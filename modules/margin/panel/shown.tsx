@@ -15,6 +15,8 @@ export interface Listed {
 
 export const readContracts = t.object(margin.queries.contracts.output).read;
 export const readHealth = t.object(margin.queries.health.output).read;
+export const readWithdrawals = t.object(margin.queries.withdrawals.output).read;
+export const readProfitTerms = t.object(margin.queries.profitTerms.output).read;
 export const readAtRisk = t.object(margin.queries.atRisk.output).read;
 export const readTotals = t.object(margin.queries.totals.output).read;
 

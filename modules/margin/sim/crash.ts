@@ -9,6 +9,7 @@ import type { ActiveModule } from "../../../ledger/modules/interface.ts";
 import { createStream } from "../../../simulator/trace/streams.ts";
 import type { ExecutionResult } from "../../../types/application.ts";
 import { decodeMarketEvents } from "../../../types/markets/market_event.ts";
+import { LATEST_REVISION } from "../../../types/revisions.ts";
 import { MARGIN_LIMITS } from "../limits.ts";
 import { Chain, type Sending } from "./chain.ts";
 import { type CrashMarket, crashMarketOf, FIRST_INDEX, UNIT } from "./crash_market.ts";
@@ -90,7 +91,7 @@ class CrashRun {
 
   constructor(market: CrashMarket, hasModel: boolean) {
     this.#market = market;
-    this.#chain = new Chain(market.setting);
+    this.#chain = new Chain({ ...market.setting, revision: LATEST_REVISION });
     this.#follower = hasModel ? new MarginFollower((model) => this.#chain.openTwin(model), MARGIN_LIMITS) : undefined;
   }
 

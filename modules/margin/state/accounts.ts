@@ -39,8 +39,8 @@ export function withdraw(store: Store, account: Account, grains: number, safeAcc
   if (safeAccount === undefined) markets.countOutflow(account.slot, pool.asset, grains);
   bank.pay({ to: safeAccount ?? sender.id, ...amountOf(pool, grains) });
   changeHeld(store, pool, -grains);
-  takeOut(store, account, grains);
   account.paidIn -= own;
+  takeOut(store, account, grains);
   pool.allowance -= grains - own;
   noteOutflow(store, account);
   emit.withdrawn({ ...store.keyOf(account), asset: pool.asset, grains });
@@ -56,8 +56,8 @@ export function move(store: Store, account: Account, { to, grains }: { readonly 
   store.context.markets.countOutflow(account.slot, account.pool.asset, grains);
   const own = Math.min(grains, account.paidIn);
   addCash(store, target, grains);
-  takeOut(store, account, grains);
   account.paidIn -= own;
+  takeOut(store, account, grains);
   addPaidIn(target, own);
   noteOutflow(store, account);
   store.context.emit.moved({ ...store.keyOf(account), to, grains });

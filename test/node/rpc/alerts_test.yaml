@@ -202,6 +202,9 @@ tests:
       - { series: 'sealstone_margin_open_interest_max_lots{market="2"}', values: 100x30 }
       - { series: 'sealstone_margin_deleveraged_total{asset="1"}', values: 7x30 }
       - { series: 'sealstone_margin_deleveraged_total{asset="2"}', values: 0x20 7x10 }
+      - { series: 'sealstone_margin_profits_frozen', values: 0x20 1x10 }
+      - { series: 'sealstone_lending_pool_grains{asset="1"}', values: 0x30 }
+      - { series: 'sealstone_lending_pool_grains{asset="2"}', values: 5x20 -5x10 }
     promql_expr_test:
       - expr: count by (alertname, market, asset) (ALERTS{alertstate="firing"})
         eval_time: 25m
@@ -210,3 +213,5 @@ tests:
           - { labels: '{alertname="FundNearFloor",market="2"}', value: 1 }
           - { labels: '{alertname="OpenInterestNearCap",market="2"}', value: 1 }
           - { labels: '{alertname="Deleveraging",asset="2"}', value: 1 }
+          - { labels: '{alertname="ProfitsFrozen"}', value: 1 }
+          - { labels: '{alertname="LendingPoolBelowZero",asset="2"}', value: 1 }

@@ -1,0 +1,126 @@
+/** X162: which orders set the funding rate. X163: whom deleveraging takes first. Each case shows revision 0 too. */
+
+import t from "tap";
+import { DEFAULT_GUARD_PARAMETERS } from "../../../types/guards/limits.ts";
+import { ALL_MARKETS } from "../../../types/markets/markets.ts";
+import { state as guards } from "../../guards/state/index.ts";
+import { about } from "../../guards/test/guards_world.ts";
+import { BTC, DOLLAR, idOf, MarginWorld, op, order, type Plan, type WorldOptions } from "./margin_world.ts";
+
+const bid = (size: number, price: number, fields = {}) => order("buy", size, price, { mode: "postOnly", ...fields });
+/** For 8 hours, at a premium of so many ticks. */
+const rateAt = (ticks: number): number => 100 * ticks - 500;
+
+/** An honest maker bids 0.2 % above the mark, and asks 1 % above it. */
+function openBook(options: WorldOptions): MarginWorld {
+  const world = new MarginWorld({ later: [{ state: guards, parameters: DEFAULT_GUARD_PARAMETERS }], ...options });
+  world.open("alice", 100_000).open("bob", 100_000).open("carol", 1_200);
+  world.must(["alice", bid(50_000, 10_020), order("sell", 50_000, 10_100, { mode: "postOnly" })]);
+  return world;
+}
+
+function rateOf(world: MarginWorld): number {
+  world.second();
+  world.second();
+  return world.contract().fundingPpm;
+}
+
+t.test("X162: an order counts once it has rested for a second", async (t) => {
+  for (const revision of [0, 1]) {
+    const world = openBook({ revision });
+    t.equal(rateOf(world), rateAt(20));
+    world.must(["carol", bid(10_000, 10_050)]);
+    world.addTwin();
+    world.second();
+    t.equal(world.contract().fundingPpm, rateAt(revision === 0 ? 50 : 20));
+    world.second();
+    t.equal(world.contract().fundingPpm, rateAt(50));
+  }
+});
+
+const PHANTOMS: Readonly<Record<string, (world: MarginWorld) => unknown>> = {
+  "its loss limit refuses the fill": (world) => world.must(["carol", about("setLimits", "carol", { lossUnits: 1 }), bid(10_000, 10_099)]),
+  "the fill would lack margin": (world) => world.must(["carol", bid(10_000, 10_099), op("withdraw", { grains: 200 * DOLLAR })]),
+  "it is reduce-only, and the position is gone"(world) {
+    world.trade("bob", "carol", 10_000, { price: 10_050 });
+    world.must(["carol", bid(10_000, 10_030, { isReduceOnly: true })]);
+    world.trade("carol", "bob", 10_000, { price: 10_050 });
+  },
+};
+
+for (const [why, place] of Object.entries(PHANTOMS)) {
+  t.test(`X162: a bid sets nothing if ${why}`, async (t) => {
+    const [before, after] = [0, 1].map((revision) => {
+      const world = openBook({ revision });
+      place(world);
+      return rateOf(world);
+    });
+    t.ok(before > rateAt(20), "in revision 0 it does");
+    t.equal(after, rateAt(20));
+  });
+}
+
+t.test("X162, X132: a cancelled bid that waits to end sets nothing", async (t) => {
+  const world = openBook({ revision: 1, marketLimits: { undoableCancelsMax: 0, endsMax: 1 } });
+  world.must(["bob", bid(100, 9_000)], ["carol", bid(10_000, 10_050)]);
+  t.equal(rateOf(world), rateAt(50));
+  world.report();
+  world.must(...["bob", "carol"].map((name): Plan => [name, { type: "cancelAll", subaccount: 0, market: ALL_MARKETS, sides: "both" }]));
+  world.run([], 1_000);
+  t.match(world.health("carol").positions, [{ buys: 10_000 }], "it is still in the book");
+  t.equal(world.contract().fundingPpm, rateAt(20));
+});
+
+t.test("X162: dust in front of the makers only adds to the premium", async (t) => {
+  const [before, after] = [0, 1].map((revision) => {
+    const world = openBook({ revision });
+    world.must(["carol", ...Array.from({ length: 64 }, (_, level) => bid(10, 10_021 + level))]);
+    return rateOf(world);
+  });
+  t.same([before, after], [100, rateAt(20) + (100 * 10 * 32 * 65) / 10_000]);
+});
+
+t.test("X162: orders that cannot trade and use up the work of a second are ended", async (t) => {
+  const world = openBook({ revision: 1, limits: { impactOwnWork: 4, impactSharedWork: 16 } });
+  world.must(["carol", about("setLimits", "carol", { lossUnits: 1 }), ...Array.from({ length: 12 }, () => bid(500, 10_099))]);
+  t.same([rateOf(world), world.health("carol").positions], [100, []]);
+  world.second();
+  t.equal(world.contract().fundingPpm, rateAt(20));
+});
+
+/** Carol is long 100,000 without leverage. Alice and Bob are one person, with 400,000 on both sides. Then the index rises by a half. */
+function jump(revision: number, { alice = 41_000, price = 10_000 } = {}): Record<"pair" | "honest", number> {
+  const world = new MarginWorld({ revision, jump: "5%" });
+  world.must(["venue", op("giveToFund", { market: BTC, grains: 20_000 * DOLLAR })]);
+  world.open("carol", 100_000).open("dave", 200_000).open("alice", alice).open("bob", 40_000);
+  world.trade("carol", "dave", 100_000);
+  world.trade("alice", "bob", 400_000, { price });
+  for (let second = 0; second < 4; second++) world.second({ [BTC]: 15_000 });
+  const equityOf = (name: string): number => Math.round(world.health(name).equity / DOLLAR);
+  return { pair: equityOf("alice") + equityOf("bob") - alice - 40_000, honest: equityOf("carol") - 100_000 };
+}
+
+t.test("X163: a leveraged pair is deleveraged first, and gains only what the fund has above its floor", async (t) => {
+  t.match(jump(1), { pair: 5_000, honest: 50_000 });
+  t.match(jump(0), { pair: 36_000, honest: 19_000 });
+});
+
+t.test("X163: a pair with less leverage than the others gains no more than the manual's bound", async (t) => {
+  const { pair, honest } = jump(1, { alice: 500_000 });
+  // V = 400,000, j = 0.5, r = 0.1, A = 5,000, H = 100,000.
+  t.ok(pair > 5_000 && pair <= Math.min(400_000 * (0.5 - 0.1), 5_000 + 100_000 * 0.5), `${pair}`);
+  t.equal(pair + honest, 55_000);
+});
+
+t.test("X163: a high entry price from a friend does not hide the gain of the move", async (t) => {
+  const world = new MarginWorld({ revision: 1 }).open("carol", 5_000).open("dave", 5_000).open("alice", 2_000).open("bob", 1_000);
+  world.trade("carol", "dave", 10_000);
+  world.trade("alice", "bob", 10_000, { price: 10_900 });
+  world.must(["bob", op("withdraw", { grains: 900 * DOLLAR })]);
+  world.second({ [BTC]: 10_200 });
+  const { events } = world.second({ [BTC]: 11_050 });
+  t.match(
+    events.filter(({ why }) => why === "deleveraged"),
+    { length: 1, 0: { owner: idOf("alice"), size: 10_000 } },
+  );
+});
