@@ -66,7 +66,7 @@ export interface MarginClient extends ContractsClient, ProfitsClient {
   takeovers(options?: { readonly count?: number | undefined }): Promise<readonly AccountAtRisk[]>;
   /** Takes a share of such an account's positions at the marks, with that share of its equity. */
   takeOver(takeover: orders.Takeover): Promise<Receipt>;
-  /** Takes up to `size` of the insurance fund's position, at half the maintenance rate from the mark. */
+  /** Takes up to `size` of the insurance fund's position, at up to half the maintenance rate from the mark. */
   takeFromFund(purchase: MarginRequest<{ readonly market: MarketName; readonly size: string }>): Promise<Receipt>;
   /** Leaves a standing offer to take over positions worth up to `cap` in all. "0" withdraws it. */
   setBackstop(offer: MarginRequest<{ readonly cap: string }>): Promise<Receipt>;

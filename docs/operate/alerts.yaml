@@ -128,11 +128,11 @@ groups:
           summary: "The fund of {{ $labels.feed }} has lost over half of what it may lose in this hour. At its floor, winners are deleveraged."
           action: Add to it with "sealstone contract fund", or bring in backstops.
       - alert: OpenInterestNearCap
-        expr: max by (job, market, feed) (sealstone_margin_open_interest_lots / sealstone_margin_open_interest_max_lots) > 0.5
+        expr: max by (job, market, feed) (sealstone_margin_initial_rate_rise_ratio) > 0
         for: 15m
         labels: { severity: ticket }
         annotations:
-          summary: "Open interest on {{ $labels.feed }} is at {{ $value | humanizePercentage }} of its cap, so the initial rate has risen."
+          summary: "Open interest on {{ $labels.feed }} is above half of its cap, so the initial rate has risen by {{ $value | humanizePercentage }}."
       - alert: Deleveraging
         expr: max by (job, asset) (increase(sealstone_margin_deleveraged_total[10m])) > 0
         labels: { severity: page }

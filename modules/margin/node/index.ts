@@ -11,7 +11,16 @@ const GAUGES: readonly (readonly [name: string, help: string, read: (contract: C
   ],
   ["breaker", "1 while the circuit breaker makes a contract trade in auctions, otherwise 0.", (each) => Number(each.breakerUntilMs > 0)],
   ["open_interest_lots", "Lots that the longs of a contract hold.", (each) => each.openInterest],
-  ["open_interest_max_lots", "The cap on a contract's open interest, at its mark.", (each) => each.openInterestMax],
+  [
+    "open_interest_max_lots",
+    "The cap on a contract's open interest, at its mark, less what its series use.",
+    (each) => each.openInterestMax,
+  ],
+  [
+    "initial_rate_rise_ratio",
+    "What open interest, that of series included, adds to a contract's initial rate.",
+    (each) => (each.currentInitialPpm - each.initialPpm) / 1e6,
+  ],
   ["fund_equity_grains", "Equity of a contract's insurance fund.", (each) => each.fund.equity],
   ["fund_floor_grains", "Equity below which a fund's position is deleveraged.", (each) => each.fund.floor],
 ];

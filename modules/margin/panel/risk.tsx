@@ -77,14 +77,7 @@ export function Risk(props: RiskProps) {
           orDash(view.mark),
           money(view.openInterestValue),
           grouped(view.cap),
-          <meter
-            key="used"
-            aria-label="Cap used"
-            value={stored.openInterest}
-            max={stored.openInterestMax}
-            high={stored.openInterestMax / 2}
-            optimum={0}
-          />,
+          <meter key="used" aria-label="Cap used" value={capUsedOf(stored, quote.unit)} high={0.5} optimum={0} />,
           view.currentInitialRate,
           money(view.fund.equity),
           money(view.fund.floor),
@@ -130,4 +123,10 @@ function Accounts({ risk, quote }: Readonly<{ risk: NonNullable<ReturnType<typeo
       />
     </div>
   );
+}
+
+/** X152: `openInterestMax` is what the series leave of the cap. */
+function capUsedOf(stored: Record<"openInterest" | "openInterestMax" | "mark" | "tickValue" | "capUnits", number>, unit: number): number {
+  const { openInterest, openInterestMax, mark, tickValue, capUnits } = stored;
+  return openInterestMax === 0 ? Math.sign(mark) : 1 - ((openInterestMax - openInterest) * mark * tickValue) / (capUnits * unit);
 }

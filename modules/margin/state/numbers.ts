@@ -1,5 +1,7 @@
 /** Exact arithmetic on integers in doubles (X90). Only rare cases fall back to BigInt. */
 
+import { writeInteger } from "../../../ledger/bank/amounts.ts";
+
 export const PPM = 1_000_000;
 export const WORD = 2 ** 32;
 const HALF_WORD = 2 ** 16;
@@ -53,4 +55,13 @@ export function smallest(numbers: ArrayLike<number>, count: number): Float64Arra
     else start = below;
   }
   return items.subarray(0, end).sort().subarray(0, count);
+}
+
+/** The whole grains of a funding sum, which has 128 bits in two's complement. */
+export const readWhole = (words: Uint32Array, at: number): number => ((words[at + 2] as number) | 0) * WORD + (words[at + 1] as number);
+
+export function writeSum(words: Uint32Array, at: number, { whole, fraction }: Record<"whole" | "fraction", number>): void {
+  words[at] = fraction;
+  writeInteger(words, at + 1, whole);
+  words[at + 3] = whole < 0 ? -1 : 0;
 }

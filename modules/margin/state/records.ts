@@ -6,7 +6,7 @@ import type { Layout } from "../../../types/modules/declaration.ts";
 import { margin } from "../api.ts";
 import { WAITING_TAG } from "../limits.ts";
 import type { Collateral } from "./collateral.ts";
-import { WORD } from "./numbers.ts";
+import { readWhole, writeSum } from "./numbers.ts";
 
 /** The indices of CONTRACT_STATUSES and ACCOUNT_MODES. */
 export const STATUS = { stale: 0, live: 1, grace: 2, settling: 3 } as const;
@@ -389,13 +389,4 @@ export interface SeriesRules {
   coveredLots(account: Account, contract: Contract, order: Order): number | undefined;
   stands(fill: Fill): boolean;
   capLotsOf(series: Contract): number;
-}
-
-/** The whole grains of a funding sum, which has 128 bits in two's complement. */
-const readWhole = (words: Uint32Array, at: number): number => ((words[at + 2] as number) | 0) * WORD + (words[at + 1] as number);
-
-function writeSum(words: Uint32Array, at: number, { whole, fraction }: Pick<Price, "whole" | "fraction">): void {
-  words[at] = fraction;
-  writeInteger(words, at + 1, whole);
-  words[at + 3] = whole < 0 ? -1 : 0;
 }

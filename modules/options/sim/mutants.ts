@@ -2,6 +2,7 @@
  *  their models, without a cluster. */
 
 import type { Mutant } from "../../../simulator/mutants/mutant.ts";
+import { BUGS_OF_REVISION_1 } from "./mutants_revision_1.ts";
 
 const BUGS: readonly Omit<Mutant, "class">[] = [
   {
@@ -308,4 +309,4 @@ const BUGS: readonly Omit<Mutant, "class">[] = [
   },
 ];
 
-export const MUTANTS: readonly Mutant[] = BUGS.map((bug) => ({ ...bug, class: "options" }));
+export const MUTANTS: readonly Mutant[] = [...BUGS, ...BUGS_OF_REVISION_1].map((bug) => ({ ...bug, class: "options" }));

@@ -89,3 +89,31 @@ t.test("X150: initial margin covers every move within the jump limit, and a thir
 t.test("X40: at revision 0 the same check finds losses beyond the initial margin", async (t) => {
   t.ok([1, 2, 3].flatMap((seed) => sharesOf(seed, 0)).some(({ within }) => within > 1.5));
 });
+
+/** Alice's maintenance margin in dollars at both revisions, with these lots in puts by strike. */
+function marginsOf(lots: Record<number, number>, { hours, volatilityAt = (_point: number) => 600_000 }): number[] {
+  return [0, 1].map((revision) => {
+    const world = new OptionsWorld({ revision }).open("alice", 1_000_000).open("bob", 1_000_000);
+    world.surface = { basis: 0, volatilities: SURFACE_POINTS.map(volatilityAt) };
+    const strikes = Object.keys(lots).map(Number);
+    const markets = world.list({ expiryMs: START_MS + hours * HOUR_MS, hasFuture: false, kinds: "puts", strikes });
+    for (const [at, market] of markets.entries()) {
+      const size = lots[strikes[at]];
+      world.tradeIn(market, size > 0 ? ["alice", "bob"] : ["bob", "alice"], Math.abs(size), Math.max(100, world.series(market).mark));
+    }
+    return Math.round(world.portfolio("alice").maintenance / DOLLAR);
+  });
+}
+
+t.test("X150: within an hour of the expiry, the margin of a ratio spread is its loss at the bought strike", async (t) => {
+  // Each also has 100 for 1 % of the sold puts, 10 for the marks of the bought ones, and a few dollars for the chord of the sold ones.
+  t.same(marginsOf({ 7000: 100_000, 8500: -10_000 }, { hours: 0.5 }), [132, 606], "a third of 15 %, in the outer gap");
+  t.same(marginsOf({ 9300: 100_000, 9900: -10_000 }, { hours: 0.5 }), [249, 716], "6 %, though the bought puts have time value now");
+});
+
+t.test("X150: a bought option counts without the higher volatility of its wing", async (t) => {
+  const lots = { 8500: 100_000, 10000: -30_000 };
+  const [, flat] = marginsOf(lots, { hours: 24 });
+  const [, smiling] = marginsOf(lots, { hours: 24, volatilityAt: (point) => (point <= -4 ? 1_000_000 : 600_000) });
+  t.ok(smiling >= flat, `${smiling} with a smile, and ${flat} without`);
+});

@@ -196,10 +196,8 @@ tests:
       - { series: 'sealstone_margin_fund_equity_grains{market="2"}', values: 800x30 }
       - { series: 'sealstone_margin_fund_floor_grains{market="1"}', values: 750x30 }
       - { series: 'sealstone_margin_fund_floor_grains{market="2"}', values: 750x30 }
-      - { series: 'sealstone_margin_open_interest_lots{market="1"}', values: 50x30 }
-      - { series: 'sealstone_margin_open_interest_lots{market="2"}', values: 60x30 }
-      - { series: 'sealstone_margin_open_interest_max_lots{market="1"}', values: 100x30 }
-      - { series: 'sealstone_margin_open_interest_max_lots{market="2"}', values: 100x30 }
+      - { series: 'sealstone_margin_initial_rate_rise_ratio{market="1"}', values: 0x30 }
+      - { series: 'sealstone_margin_initial_rate_rise_ratio{market="2"}', values: 0.1x30 }
       - { series: 'sealstone_margin_deleveraged_total{asset="1"}', values: 7x30 }
       - { series: 'sealstone_margin_deleveraged_total{asset="2"}', values: 0x20 7x10 }
       - { series: 'sealstone_margin_profits_frozen', values: 0x20 1x10 }
