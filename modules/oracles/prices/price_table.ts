@@ -136,16 +136,13 @@ function splitHeader(all: readonly CsvRow[], noun: string): { readonly names: re
 
 /** X188: yfinance writes a row "Price" and a row "Ticker", and below them the name of the times. With several tickers, a name has both. */
 function stackedNamesOf(above: readonly CsvRow[]): readonly string[] | undefined {
-  const [fields, tickers] = ["price", "ticker"].map((key) =>
-    above
-      .slice(-3)
-      .find(({ cells }) => keyOf(cells[0] ?? "") === key)
-      ?.cells.slice(1),
-  );
-  if (fields === undefined || tickers === undefined || fields.length === 0 || fields.length !== tickers.length) return undefined;
-  const { cells: last = [] } = above.at(-1) ?? {};
-  if (last.length > 1 && !/^(price|ticker)$/.test(keyOf(last[0] ?? ""))) return undefined;
-  return ["Date", ...fields.map((field, at) => (new Set(tickers).size > 1 ? `${tickers[at]} ${field}` : field))];
+  const rows = above.slice(-3).map(({ cells }) => cells);
+  const tickers = rows.find((cells) => cells.map(keyOf).includes("ticker")) ?? [];
+  const column = tickers.map(keyOf).indexOf("ticker");
+  const fields = rows.find((cells) => keyOf(cells[column] ?? "") === "price");
+  const named = fields?.filter((field) => field !== "") ?? [];
+  const hasSeveral = new Set(named).size < named.length;
+  return fields?.map((field, at) => (at === column ? "Date" : hasSeveral ? `${tickers[at] ?? ""} ${field}`.trim() : field));
 }
 
 /** A title may hold a date or a number, but then a header that is at least as wide follows it. */

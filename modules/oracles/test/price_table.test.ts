@@ -31,6 +31,8 @@ t.test("decodePriceFile: every ordinary spelling gives the same prices", async (
     "X188: a volume is no price": "time,btc,btc_volume\n0,1200.5,7\n60,990,8\n",
     "X188: three header rows":
       "Price,Close,Volume\nTicker,BTC-USD,BTC-USD\nDatetime,,\n2025-10-10 20:30,1200.5,7\n2025-10-10 20:31,990,8\n",
+    "X188: three header rows, moved and with a note":
+      "Close,Price,note\nBTC-USD,Ticker\n,Date\n1200.5,2025-10-10 20:30,a\n990,2025-10-10 20:31\n",
     "no header": "0,1200.5\n30,n/a\n60,990",
   };
   for (const [name, bytes] of Object.entries(files)) {

@@ -254,7 +254,10 @@ t.test("X184: gzip is unpacked up to the limit, unreadable frames are named, and
   const sending =
     (...frames) =>
     (turn) =>
-      turn.accept((peer) => frames.map((frame) => peer.send(frame)));
+      turn.accept((peer) => {
+        for (const frame of frames) peer.send(frame);
+        peer.close();
+      });
   const { host } = await openMock(t, [
     sending(Buffer.from([0x78, 0x9c, 0]), gzipSync('[7,"tu",[1,4]]'), gzipSync('[7,"te",[1,5]]'), gzipSync(" ".repeat(1024 * 1024 + 1))),
     sending(gzipSync("[]").subarray(0, 12)),
