@@ -58,6 +58,14 @@ export const CHANGES = {
     revision: 1,
     without: "One account can close a bridge for a few dollars, with calls that only declare gas or with refunds that nobody can collect.",
   },
+  recentBridgeHeaders: {
+    revision: 1,
+    without: "A corrupt peer of a bridge can forge a header at a height where no relayer can prove the fork, and take the whole escrow.",
+  },
+  urgentDeadlines: {
+    revision: 1,
+    without: "A flood can price out the answer in a channel, a guardian's pause of a bridge, and a second key's strike.",
+  },
   pricedBlobSpace: {
     revision: 1,
     without: "A few dozen dollars fill the validators' space for blobs for a day.",

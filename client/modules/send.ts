@@ -180,6 +180,7 @@ async function draftAt(
     expiresAfter,
     isPadded,
     isUrgent: options.urgent,
+    declaredGas: options.urgent === true ? encoded.parts.reduce((sum, { gas = 0 }) => sum + gas, 0) : undefined,
     fee: options.fee,
     feeCap: options.feeCap,
     nextNonce: options.nextNonce,

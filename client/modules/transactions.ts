@@ -12,8 +12,8 @@ import type { ModuleOperation } from "./interface.ts";
 export interface EncodedOperations {
   readonly ok: true;
   readonly slots: readonly Operation[];
-  /** For each operation that was given: its first slot, and its module unless it is the kernel's. */
-  readonly parts: readonly { readonly first: number; readonly api: ModuleApi | undefined }[];
+  /** For each operation that was given: its first slot, and its module and declared gas unless it is the kernel's. */
+  readonly parts: readonly { readonly first: number; readonly api: ModuleApi | undefined; readonly gas?: number | undefined }[];
 }
 
 /** `isAtomic` links each operation to the next, so that all succeed or none does. */
@@ -28,7 +28,10 @@ export function encodeOperations(
   for (const [index, operation] of operations.entries()) {
     const own = "api" in operation ? slotsOf(operation) : [operation];
     if (!Array.isArray(own)) return own;
-    parts.push({ first: slots.length, api: "api" in operation ? operation.api : undefined });
+    const first = slots.length;
+    parts.push(
+      "api" in operation ? { first, api: operation.api, gas: operation.api.costs?.gas[operation.name] } : { first, api: undefined },
+    );
     const next = operations[index + 1];
     // GW3: an operation that must be alone cannot be linked to its gas slot.
     const isLinked = isAtomic && next !== undefined && ("api" in next || next.kind !== GAS_KIND || index < operations.length - 2);

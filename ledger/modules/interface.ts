@@ -150,6 +150,17 @@ export function implement<A extends ModuleApi, Context extends ModuleContext<A> 
   return { api, create: create as unknown as ModuleState["create"] };
 }
 
+/** MK20: the object form of a hook `urgent`. */
+export function decodedUrgency<A extends ModuleApi, K extends keyof A["operations"] & string>(
+  { api }: { readonly api: A },
+  name: K,
+  hook: (input: ValuesOf<A["operations"][K]>) => Urgency | undefined,
+): (words: Uint32Array, at: number) => Urgency | undefined {
+  const layout = api.operations[name] as ModuleApi["operations"][string];
+  return (words, at) =>
+    hook(layout.decode(new Uint8Array(words.buffer, words.byteOffset, words.byteLength), 4 * at) as ValuesOf<A["operations"][K]>);
+}
+
 /** The object form of an operation's handler: it takes decoded arguments, and returns "ok" or the name of an error. */
 export function decoded<A extends ModuleApi, K extends keyof A["operations"] & string>(
   { api, codes }: { readonly api: A; readonly codes: ModuleContext<A>["codes"] },

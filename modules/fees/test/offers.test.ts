@@ -25,6 +25,7 @@ t.test("FE10: the advice is the price that the chain has after 4 s of the expect
 });
 
 t.test("FE16: the offer follows the advice, and never passes the cap", async (t) => {
+  const heavy = { weights: [{ kind: PAY[0].kind, module: 0, operation: 0, gas: 20_000 }] };
   const rows = [
     ["advised", offer({}), 83n],
     ["sealed", offer({ kind: "sealed", slots: 3 }), 59n],
@@ -36,6 +37,8 @@ t.test("FE16: the offer follows the advice, and never passes the cap", async (t)
     ["a cap after a refusal", offer({ refused: 83n, feeCap: 100n }), 100n],
     ["a node that advises too much", offer({}, { advised: pricesOf(2 ** 50) }), 1_024n * 13n],
     ["a node that claims high prices", offer({}, { prices: pricesOf(2 ** 50) }), "feeAboveCap"],
+    ["more gas than the cap allows for", offer({}, heavy), "feeAboveCap"],
+    ["the same, declared for an urgent call", offer({ declaredGas: 20_000 }, heavy), 60_080n],
     ["a poor sender", offer({ available: 200n }), 50n],
     ...["", "-1", "0.001", "ten", 5].map((feeCap) => [`the cap ${JSON.stringify(feeCap)}`, offer({ feeCap }), "badFee"]),
   ];
