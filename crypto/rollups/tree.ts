@@ -94,6 +94,15 @@ export const branchOf = (bit: number, left: TreeNode, right: TreeNode): TreeBran
   hash: undefined,
 });
 
+/** OR34: how many nodes a tree has that an earlier version of it lacks. Keeping both costs that much more memory than the earlier one. */
+export function newNodesOf({ earlier, later }: Readonly<Record<"earlier" | "later", Tree>>): number {
+  if (later === undefined || later === earlier) return 0;
+  if (later.type !== "branch") return 1;
+  // Below a new branch, the earlier subtree is on one of the two sides.
+  const { left, right } = earlier?.type === "branch" && earlier.bit === later.bit ? earlier : { left: earlier, right: earlier };
+  return 1 + newNodesOf({ earlier: left, later: later.left }) + newNodesOf({ earlier: right, later: later.right });
+}
+
 /** The leaf at which the bits of the key end. If the key is in the tree, it is its own. */
 function leafNear(root: TreeNode, key: Uint8Array): TreeLeaf {
   let node = root;

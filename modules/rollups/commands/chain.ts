@@ -2,15 +2,15 @@
 
 import type { Client } from "../../../client/modules/client.ts";
 import { ClientError, orThrow } from "../../../client/modules/errors.ts";
+import { readFees } from "../../../client/modules/fee_reserve.ts";
 import type { ModuleOperation, ReadResult } from "../../../client/modules/interface.ts";
 import type { AccountId } from "../../../types/ids.ts";
-import { costsIn } from "../../../types/modules/costs.ts";
 import { decodeBatch } from "../../../types/rollups/batch_bytes.ts";
 import { isCallFuel } from "../../../types/rollups/entries.ts";
 import { batchesRoute } from "../../../types/rollups/routes.ts";
 import { ROLLUP_LISTED_MAX } from "../../../types/rollups/terms.ts";
 import { rollups } from "../api.ts";
-import { ChainError, type ChainView, isUrgent, type RollupChain, type RollupOperation } from "../node/offchain/chain.ts";
+import { ChainError, type ChainView, isTimed, type RollupChain, type RollupOperation } from "../node/offchain/chain.ts";
 
 const READ = { what: "The rollup cannot be read" } as const;
 const READ_MS_MAX = 5_000;
@@ -85,10 +85,9 @@ export class NodeChain implements RollupChain {
   }
 
   defenceFee() {
-    return this.#ask(async ({ client }) => {
-      const { feePerTransaction, feePerOperation } = (await client.chain()).genesis.parameters;
-      const feeOf = (move: string): number => feePerTransaction + feePerOperation * (costsIn(rollups).gas[move] ?? 0);
-      return BigInt(BISECTIONS_MAX * feeOf("bisect") + feeOf("prove"));
+    return this.#ask(async ({ client }, options) => {
+      const fees = await readFees(client, options);
+      return BigInt(BISECTIONS_MAX) * fees.highestOf(rollups, "bisect") + fees.highestOf(rollups, "prove");
     });
   }
 
@@ -111,7 +110,8 @@ export class NodeChain implements RollupChain {
   send(operations: readonly RollupOperation[]) {
     return this.#ask(async ({ client }, { signal }) => {
       const sent = operations.map(({ operation: name, input }): ModuleOperation => ({ api: rollups, name, input }));
-      const urgent = operations.every(isUrgent);
+      // FE16: also a proof that is too long for the urgent lane needs the fee cap of an urgent call.
+      const urgent = operations.every(isTimed);
       try {
         return (await client.send(sent, { sealed: false, prove: false, atomic: false, urgent, signal })).results;
       } catch (error) {

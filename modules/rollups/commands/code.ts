@@ -4,6 +4,7 @@ import type { Client } from "../../../client/modules/client.ts";
 import { inputError } from "../../../client/modules/errors.ts";
 import { program } from "../../../client/programs/index.ts";
 import { proveTerms } from "../../../client/rollups/connection.ts";
+import { verifyEd25519 } from "../../../crypto/ed25519_sodium.ts";
 import { usageFailure } from "../../../node/command/failure.ts";
 import type { AccountId, ChainId } from "../../../types/ids.ts";
 import { DESCRIBE_METHOD } from "../../../types/programs/arguments.ts";
@@ -37,7 +38,7 @@ export function prepared(code: Uint8Array): Prepared {
 
 /** Runs a method on the state of a rollup that has just begun. */
 export function runFirst(code: Prepared, call: { readonly method: string; readonly input: Uint8Array; readonly fuel: number }): StepResult {
-  const machine = { chainId: ZEROS as ChainId, rollup: 0, program: code, verifyEd25519: () => false };
+  const machine = { chainId: ZEROS as ChainId, rollup: 0, program: code, verifyEd25519 };
   return step(machine, undefined, { ...call, sender: ZEROS as AccountId, asset: 0, amount: 0n }, Date.now());
 }
 

@@ -2,6 +2,7 @@
 
 import { setMaxListeners } from "node:events";
 import { readFileSync } from "node:fs";
+import { getHeapStatistics } from "node:v8";
 import { pause } from "../../../client/events.ts";
 import { describeUnits } from "../../../client/modules/assets.ts";
 import { type Client, createClient } from "../../../client/modules/client.ts";
@@ -19,7 +20,7 @@ import { startRpcServer } from "../../../node/rpc/http/server.ts";
 import { createRealFiles } from "../../../storage/files/real_files.ts";
 import { plainBytes, toHex } from "../../../types/bytes.ts";
 import type { ChainId } from "../../../types/ids.ts";
-import { freeLeavesOf } from "../../../types/rollups/terms.ts";
+import { freeLeavesOf, stakeOf } from "../../../types/rollups/terms.ts";
 import { checkStackRoom } from "../../programs/vm/index.ts";
 import { type Clock, type RollupEvent, repeatRounds } from "../node/offchain/chain.ts";
 import { Exit } from "../node/offchain/exit.ts";
@@ -78,6 +79,9 @@ export interface RollupService {
 
 const KEYS = ["url", "chainId", "checkpoint", "feeCap", "fetch", "rollup", "seed", "directory", "importFile", "onEvent"];
 const CONNECTIONS_MAX = 512;
+/** OR34: a node of a tree takes about 265 bytes, and each of the two kinds of saved trees gets a fifth of the heap. */
+const HEAP_BYTES_PER_NODE = 5 * 265;
+const FUNDS_CHECK_MS = 600_000;
 const clock: Clock = { nowMs: () => performance.now(), pause };
 
 /** Resolves once it has replayed its own files. */
@@ -86,7 +90,16 @@ export async function startVerifier(options: VerifierOptions): Promise<RollupSer
   const { claims: claimsMax = 0 } = options;
   const parts = await openReplica(options);
   const verifier = new Verifier(parts);
-  return serviceOf(parts, [async () => (await verifier.round({ claimsMax, forces: claimsMax > 0 })).pauseMs]);
+  const verify = async () => (await verifier.round({ claimsMax, forces: claimsMax > 0 })).pauseMs;
+  return serviceOf(parts, [verify, () => checkFunds(parts)]);
+}
+
+/** OR33: a verifier disputes with whatever it has, so it can only warn. Returns how long to pause. */
+async function checkFunds({ chain, record, report }: OpenReplica): Promise<number> {
+  const needed = stakeOf(record.bond) + (await chain.defenceFee());
+  const message = `A dispute may need ${needed} smallest units of the fee asset at the highest prices, and the account has less.`;
+  if ((await chain.balance()) < needed) report({ type: "error", reason: "feesLow", message });
+  return FUNDS_CHECK_MS;
 }
 
 /** Resolves when it listens. */
@@ -175,7 +188,8 @@ export async function openReplica(options: ReplicaOptions) {
     for (const closer of closers.splice(0).reverse()) await closer();
   };
   try {
-    const follower = new Follower({ machine, chain, folder, report, imported });
+    const nodesMax = Math.floor(getHeapStatistics().heap_size_limit / HEAP_BYTES_PER_NODE);
+    const follower = new Follower({ machine, chain, folder, report, imported, nodesMax });
     closers.push(() => follower.close());
     return { client, chain, follower, folder, record, sign, clock, report, ending, closers, close };
   } catch (error) {

@@ -11,6 +11,7 @@ import { concatBytes } from "../../../types/bytes.ts";
 import { createBoundedMap } from "../../../types/collections/bounded_map.ts";
 import { type BatchData, stepsOf } from "../../../types/rollups/entries.ts";
 import { type Checkpoint, FIRST_CHECKPOINT } from "./checkpoint.ts";
+import { type Saved, SavedTrees } from "./saved_trees.ts";
 import { entryAt, type Machine, type StepResult, step } from "./step.ts";
 
 export interface ReplicaOptions {
@@ -20,33 +21,32 @@ export interface ReplicaOptions {
   readonly load?: ((batch: number) => BatchData) | undefined;
   /** How many spaced trees it keeps. */
   readonly checkpointsMax?: number | undefined;
+  /** OR34: how many nodes the spaced trees may keep beyond one whole tree. Left out: 2^22, about 1.1 GB. */
+  readonly nodesMax?: number | undefined;
 }
 
 const CHECKPOINTS_MAX = 256;
-const REPLAYED_ENDS_MAX = 64;
-const OPENED_BATCHES_MAX = 16;
+const NODES_MAX = 2 ** 22;
 const ROOTS_MAX = 16_384;
 
 export class Replica {
   readonly machine: Machine;
-  readonly #options: ReplicaOptions;
+  readonly #load: ReplicaOptions["load"];
   /** From `first` to `last`, by their number of batches. */
   #ends: Omit<Checkpoint, "tree">[];
   #first: Checkpoint;
   #last: Checkpoint;
-  #spacing = 1;
-  readonly #spaced = new Map<number, Tree>();
-  readonly #replayed = createBoundedMap<number, { readonly tree: Tree }>(REPLAYED_ENDS_MAX);
-  /** By batch, the tree before each of its steps. */
-  readonly #opened = createBoundedMap<number, readonly Tree[]>(OPENED_BATCHES_MAX);
+  readonly #saved: SavedTrees;
   readonly #roots = createBoundedMap<number, string>(ROOTS_MAX);
   readonly #data = new Map<number, BatchData>();
 
   constructor(machine: Machine, options: ReplicaOptions = {}) {
     this.machine = machine;
-    this.#options = { load: options.load, checkpointsMax: options.checkpointsMax };
+    const { load, checkpointsMax = CHECKPOINTS_MAX, nodesMax = NODES_MAX } = options;
+    this.#load = load;
     this.#first = options.from ?? FIRST_CHECKPOINT;
     this.#last = this.#first;
+    this.#saved = new SavedTrees(this.#first, { checkpointsMax, nodesMax });
     const { tree: _, ...end } = this.#first;
     this.#ends = [end];
   }
@@ -66,14 +66,10 @@ export class Replica {
     const { batches, steps, taken, tree } = this.#last;
     const results = known ?? this.#run(tree, data);
     const end = { batches: batches + 1, steps: steps + results.length, taken: taken + data.inbox.length, timeMs: data.timeMs };
-    if (this.#options.load === undefined) this.#data.set(batches, data);
+    if (this.#load === undefined) this.#data.set(batches, data);
     this.#ends.push(end);
     this.#last = { ...end, tree: results.at(-1)?.tree };
-    if (end.batches % this.#spacing === 0) this.#spaced.set(end.batches, this.#last.tree);
-    if (this.#spaced.size > (this.#options.checkpointsMax ?? CHECKPOINTS_MAX)) {
-      this.#spacing *= 2;
-      for (const kept of this.#spaced.keys()) if (kept % this.#spacing !== 0) this.#spaced.delete(kept);
-    }
+    this.#saved.offer(end.batches, this.#last.tree);
     return results;
   }
 
@@ -87,10 +83,8 @@ export class Replica {
     let from = batches;
     while (this.#keptAt(from) === undefined) from--;
     let tree = this.#keptAt(from)?.tree;
-    for (; from < batches; from++) {
-      tree = this.#run(tree, this.#dataOf(from)).at(-1)?.tree;
-      this.#replayed.set(from + 1, { tree });
-    }
+    for (let batch = from; batch < batches; batch++) tree = this.#run(tree, this.#dataOf(batch)).at(-1)?.tree;
+    if (from < batches) this.#saved.remember(batches, { tree });
     return { ...end, tree };
   }
 
@@ -114,13 +108,10 @@ export class Replica {
   forget(batches: number): void {
     if (batches <= this.#first.batches) return;
     const first = this.checkpointAt(Math.min(batches, this.#last.batches));
-    for (let batch = this.#first.batches; batch < first.batches; batch++) {
-      this.#data.delete(batch);
-      this.#spaced.delete(batch);
-    }
+    for (let batch = this.#first.batches; batch < first.batches; batch++) this.#data.delete(batch);
     this.#ends = this.#ends.slice(first.batches - this.#first.batches);
     this.#first = first;
-    if (this.#spacing > 1 && 4 * this.#spaced.size < (this.#options.checkpointsMax ?? CHECKPOINTS_MAX)) this.#spacing /= 2;
+    this.#saved.forget(first);
   }
 
   #run(before: Tree, data: BatchData): StepResult[] {
@@ -132,21 +123,19 @@ export class Replica {
     return results;
   }
 
-  #keptAt(batches: number): { readonly tree: Tree } | undefined {
-    if (batches === this.#last.batches) return this.#last;
-    if (batches === this.#first.batches) return this.#first;
-    return this.#spaced.has(batches) ? { tree: this.#spaced.get(batches) } : this.#replayed.get(batches);
+  #keptAt(batches: number): Saved | undefined {
+    return batches === this.#last.batches ? { tree: this.#last.tree } : this.#saved.get(batches);
   }
 
   #treeAt(steps: number): Tree {
     const batch = this.#batchesBefore(steps);
     const index = steps - this.endOf(batch).steps;
     if (index === 0) return this.checkpointAt(batch).tree;
-    let trees = this.#opened.get(batch);
+    let trees = this.#saved.get(batch)?.steps;
     if (trees === undefined) {
       const before = this.checkpointAt(batch).tree;
       trees = [before, ...this.#run(before, this.#dataOf(batch)).map(({ tree }) => tree)];
-      this.#opened.set(batch, trees);
+      this.#saved.remember(batch, { tree: before, steps: trees });
     }
     return trees[index];
   }
@@ -172,6 +161,6 @@ export class Replica {
 
   #dataOf(batch: number): BatchData {
     assert(batch < this.#last.batches, "the replica has applied this batch");
-    return this.#options.load?.(batch) ?? (this.#data.get(batch) as BatchData);
+    return this.#load?.(batch) ?? (this.#data.get(batch) as BatchData);
   }
 }

@@ -46,14 +46,15 @@ const STATE_FULL = `the rollup's state is full; send the call through the inbox,
 /** A batch's inbox entries run before its calls. */
 export const entryAt = ({ inbox, calls }: BatchData, index: number): Entry => inbox[index] ?? callAt(calls, index - inbox.length);
 
-/** `timeMs` is that of the entry's batch. */
-export function step(machine: Machine, tree: Tree, entry: Entry, timeMs: number): StepResult {
+/** `timeMs` is that of the entry's batch. OR30: `isCallVerified` skips the check of the call's own signature, and no check of the program. */
+export function step(machine: Machine, tree: Tree, entry: Entry, timeMs: number, { isCallVerified = false } = {}): StepResult {
   const bought = entry instanceof Uint8Array ? 0 : 1 + Math.floor(entry.fuel / LEAF_FUEL);
   const draft = new Draft(tree, { free: machine.freeLeaves ?? 0, bought });
   if (!(entry instanceof Uint8Array)) return execute(machine, draft, entry, timeMs);
   const call = decodeCall(entry);
   if (call === undefined) return draft.result("malformed");
-  if (!machine.verifyEd25519(fromHex(call.sender), callSigningBytes(machine, entry), call.signature)) return draft.result("badSignature");
+  const isSigned = isCallVerified || machine.verifyEd25519(fromHex(call.sender), callSigningBytes(machine, entry), call.signature);
+  if (!isSigned) return draft.result("badSignature");
   const key = keys.nonceKey(call.sender);
   if (keys.countIn(draft.read(key)) !== call.nonce) return draft.result("badNonce");
   const before = draft.mark();
@@ -90,6 +91,7 @@ function execute(machine: Machine, draft: Draft, { sender, asset, amount, fuel, 
   return { ...draft.result("failed"), message: result.ok ? STATE_FULL : result.message, fuelUsed: result.fuelUsed };
 }
 
+/** OR31: a test compares all of these between sequencer, verifier and chain. */
 function hostOf({ verifyEd25519 }: Machine, draft: Draft, emitted: Uint8Array[]): Host {
   const own = new Set<string>();
   /** OR5: the call fails before it touches one key too many. */

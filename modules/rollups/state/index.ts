@@ -1,13 +1,13 @@
 /** Connects the rollups module to the kernel (SPEC.md). */
 
-import { decoded, implement, type Urgency } from "../../../ledger/modules/interface.ts";
+import { decoded, decodedUrgency, implement, type Urgency } from "../../../ledger/modules/interface.ts";
 import { advanceDisputeTime } from "../../../types/modules/dispute_time.ts";
 import type { DisputeKey } from "../../../types/rollups/rollups.ts";
 import { ROLLUP_RECORDS_MAX, stakeOf } from "../../../types/rollups/terms.ts";
 import { rollups } from "../api.ts";
 import { create, post, send } from "./batches.ts";
 import { claim, confirm, freeRecords } from "./claims.ts";
-import { type Context, collect, type Input } from "./context.ts";
+import { type Context, collect } from "./context.ts";
 import { bisect, choose, dispute, findDisputable, findDue, findProvable, prove, settle } from "./disputes.ts";
 import { exit } from "./exits.ts";
 import { fundsOf } from "./funds.ts";
@@ -32,14 +32,16 @@ export const state = implement(rollups, (context: Context) => ({
   // OR8: by MK28 an operation with this hook stands alone, so no later failure can take the one attempt back.
   verify: { prove: () => true },
   urgent: {
-    dispute(words, at) {
-      const found = findDisputable(context, inputOf("dispute", words, at));
+    dispute: decodedUrgency(context, "dispute", (input) => {
+      const found = findDisputable(context, input);
       const canPay = typeof found !== "string" && context.bank.balanceOf({ account: context.sender.id }) >= stakeOf(found.record.bond);
       return canPay ? urgencyOf(found) : undefined;
-    },
-    bisect: (words, at) => urgencyOf(findDue(context, "bisect", inputOf("bisect", words, at))),
-    choose: (words, at) => urgencyOf(findDue(context, "choose", { ...inputOf("choose", words, at), challenger: context.sender.id })),
-    prove: (words, at) => urgencyOf(findProvable(context, inputOf("prove", words, at))),
+    }),
+    bisect: decodedUrgency(context, "bisect", (input) => urgencyOf(findDue(context, "bisect", input))),
+    choose: decodedUrgency(context, "choose", (input) =>
+      urgencyOf(findDue(context, "choose", { ...input, challenger: context.sender.id })),
+    ),
+    prove: decodedUrgency(context, "prove", (input) => urgencyOf(findProvable(context, input))),
   },
   fullness: {
     batches: ({ rollup, batch }) => unfreedOf(batch, context.tables.rollups.get({ rollup })?.freedBatches),
@@ -52,9 +54,6 @@ export const state = implement(rollups, (context: Context) => ({
 
 /** OR16: the records of one rollup below the number `next`. A rollup that is being created has freed none. */
 const unfreedOf = (next: number, freed = 0) => ({ used: next - freed, max: ROLLUP_RECORDS_MAX });
-
-const inputOf = <Name extends "dispute" | "bisect" | "choose" | "prove">(name: Name, words: Uint32Array, at: number): Input<Name> =>
-  rollups.operations[name].decode(new Uint8Array(words.buffer, words.byteOffset, words.byteLength), 4 * at) as Input<Name>;
 
 /** OR13: the key is the dispute, each of which locks a stake. */
 const urgencyOf = (found: string | { readonly key: DisputeKey }): Urgency | undefined =>

@@ -43,7 +43,7 @@ export class Venue {
   batches = new Map();
   defenceFee = 0n;
 
-  constructor(terms = {}) {
+  constructor(terms = {}, code = CODE) {
     const open = { deposit: 0n, byteDeposit: 0n, cellDeposit: 0n, isOpen: true, deployers: NOTHING };
     const prices = { bondMin: 1_000n, periodMsMin: 1_000, recordFee: 0n, gasFee: 0n };
     this.chain = openModuleChain(
@@ -61,10 +61,10 @@ export class Venue {
       for (const { batch, data } of batchesOf(result.moduleEvents ?? [], ledger.modules)) this.batches.set(batch, decodeBatch(data));
       return result;
     };
-    for (const slots of [...uploadsOf(CODE), installOf(CODE)]) chain.send("creator", slots);
+    for (const slots of [...uploadsOf(code), installOf(code)]) chain.send("creator", slots);
     const sequencer = chain.account("operator");
-    this.must("creator", "create", { ...TERMS, ...terms, code: toHex(sha256(CODE)), sequencer, fuel: FUEL, input: NOTHING });
-    this.machine = { chainId: ledger.chainId, rollup: 1, program: PROGRAM, verifyEd25519 };
+    this.must("creator", "create", { ...TERMS, ...terms, code: toHex(sha256(code)), sequencer, fuel: FUEL, input: NOTHING });
+    this.machine = { chainId: ledger.chainId, rollup: 1, program: code === CODE ? PROGRAM : prepare(code).program, verifyEd25519 };
   }
 
   get view() {
@@ -136,7 +136,7 @@ export class Party {
   /** Undefined while it is down. */
   process;
 
-  /** `dieAt` counts writes from 0. `wrap` may replace methods of the chain. */
+  /** `dieAt` counts writes from 0. `wrap` may replace methods of the chain, and `machine` is that of a faulty party. */
   constructor(venue, name, options = {}) {
     Object.assign(this, { venue, name, options });
   }
@@ -156,7 +156,10 @@ export class Party {
       clock,
       report: (event) => this.events.push(event),
     };
-    const parts = { ...shared, follower: new Follower({ ...shared, machine: venue.machine, imported: options.imported }) };
+    const parts = {
+      ...shared,
+      follower: new Follower({ ...shared, machine: options.machine ?? venue.machine, imported: options.imported }),
+    };
     return {
       ...parts,
       verifier: new Verifier(parts),

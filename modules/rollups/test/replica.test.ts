@@ -3,6 +3,7 @@
 import { ByteVectorType, ListCompositeType } from "@chainsafe/ssz";
 import t from "tap";
 import { verifyEd25519 } from "../../../crypto/ed25519_noble.ts";
+import { sha256 } from "../../../crypto/hashes.ts";
 import { callsRootOf, proveCall, provenCall } from "../../../crypto/rollups/calls_root.ts";
 import { depositsOf, exitAt, nonceOf } from "../../../crypto/rollups/keys.ts";
 import { IncompleteWitness, readTree, rootOfTree, writeTree } from "../../../crypto/rollups/tree.ts";
@@ -14,6 +15,7 @@ import { LEAF_FUEL } from "../../../types/rollups/terms.ts";
 import { prepare } from "../../programs/vm/index.ts";
 import { decodeCheckpoint, encodeCheckpoint, FIRST_CHECKPOINT } from "../replica/checkpoint.ts";
 import { Replica } from "../replica/replica.ts";
+import { SavedTrees } from "../replica/saved_trees.ts";
 import { entryAt, hasRoom, step } from "../replica/step.ts";
 import { bankCode, bankInput } from "../sim/bank_program.ts";
 import { ModelRollup, modelRoot } from "../sim/model.ts";
@@ -153,6 +155,28 @@ t.test("OR10, OR14: a replica with few checkpoints has the model's root at every
   );
   const pruned = concatBytes([bytes.subarray(0, 64), encodeWitness(decodeCheckpoint(bytes).tree, [])]);
   t.same([bytes.subarray(0, -1), bytes.with(-1, 9), pruned, NOTHING].map(decodeCheckpoint), [undefined, undefined, undefined, undefined]);
+});
+
+t.test("OR34: saved trees keep no more nodes than their bound, however often all leaves are rewritten", async (t) => {
+  const keys = Array.from({ length: 256 }, (_, at) => sha256(Uint8Array.of(at)));
+  const rewritten = (tree, some) => some.reduce((next, key) => writeTree(next, key, key), tree);
+  const first = rewritten(undefined, keys);
+  const keptBy = (writes) => {
+    const [saved, nodes] = [new SavedTrees({ batches: 0, tree: first }, { checkpointsMax: 256, nodesMax: 2_048 }), new Set()];
+    const visit = (node) => node !== undefined && !nodes.has(node) && nodes.add(node) && [node.left, node.right].map(visit);
+    for (let [batches, tree] = [1, first]; batches <= 100; batches++) {
+      tree = rewritten(tree, keys.slice(0, writes));
+      saved.offer(batches, tree);
+    }
+    for (let batches = 1; batches < 100; batches += 2)
+      saved.remember(batches, { tree: rewritten(saved.get(batches - 1)?.tree ?? first, keys.slice(0, writes)) });
+    const trees = Array.from({ length: 101 }, (_, batches) => saved.get(batches)?.tree).filter(Boolean);
+    for (const tree of trees) visit(tree);
+    return { trees: trees.length, nodes: nodes.size };
+  };
+  const [hostile, ordinary] = [keptBy(256), keptBy(1)];
+  t.same(hostile, { trees: 8, nodes: 8 * 511 }, "the first, three spaced ones, and four that were asked for");
+  t.ok(ordinary.trees === 101 && ordinary.nodes < 2_048, "small changes lose no tree");
 });
 
 t.test("OR15: a bounded tree has the model's root at every step, and each witness leads to the next", async (t) => {

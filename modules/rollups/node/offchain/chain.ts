@@ -14,9 +14,11 @@ export type RollupOperation = {
   readonly [Name in keyof Operations]: { readonly operation: Name; readonly input: Values<Operations[Name]["fields"]> };
 }[keyof Operations];
 
+/** Whether a clock runs against this operation. */
+export const isTimed = ({ operation }: RollupOperation): boolean => ["dispute", "bisect", "choose", "prove"].includes(operation);
+
 /** OR13: a transaction of such moves alone passes an overload. A longer proof exceeds the 128 slots of that lane. */
-export const isUrgent = ({ operation, input }: RollupOperation): boolean =>
-  operation === "prove" ? input.proof.length <= 6_400 : operation === "dispute" || operation === "bisect" || operation === "choose";
+export const isUrgent = (due: RollupOperation): boolean => (due.operation === "prove" ? due.input.proof.length <= 6_400 : isTimed(due));
 
 /** A request has failed, or a node has sent what cannot be right. A later request may succeed. */
 export class ChainError extends Error {
@@ -40,7 +42,7 @@ export interface RollupChain {
   isPaid(entry: number): Promise<boolean>;
   /** What the account can spend of the fee asset. */
   balance(): Promise<bigint>;
-  /** What the moves of one defence cost at the fees of genesis, with the gas of revision 1. */
+  /** OR33: what the moves of one defence cost at the highest prices, with the gas of revision 1. */
   defenceFee(): Promise<bigint>;
   /** Under a certified root, which may be a few blocks behind the view. */
   provenRecord(): Promise<RollupRecord>;

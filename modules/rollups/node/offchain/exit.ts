@@ -66,6 +66,8 @@ export class Exit {
     const { exits } = this.#owed;
     const due = await this.#dueExits(view, final, exits);
     this.#needsClaim = exits.size > due.length && (this.#needsClaim || this.#mustClaim(view, this.#owed.batches));
+    if (this.#needsClaim && this.#verifier.hasStoppedClaiming && pauseMs > 0 && !this.#verifier.isInvolved(view))
+      throw new CommandFailure("liveness", "the exit's claim was refuted; `rollup exit` without a method claims again, with another bond");
     if (final.batches === view.finalBatches && (await this.#verifier.send(view, due))) return 0;
     return exits.size > 0 || pauseMs === 0 || this.#verifier.isInvolved(view) ? pauseMs : undefined;
   }

@@ -25,6 +25,8 @@ export interface FollowerParts {
   readonly report: Report;
   /** Used if it reaches further than the folder does. */
   readonly imported?: ExportedReplica | undefined;
+  /** OR34: as in `ReplicaOptions`. */
+  readonly nodesMax?: number | undefined;
 }
 
 /** A batch that somebody expects next. `results` are its steps from the replica's last tree. */
@@ -37,10 +39,17 @@ export interface BatchListener {
   expected?(batch: number): ExpectedBatch | undefined;
   /** `before` is the state that the batch began with. */
   onApplied(before: Checkpoint, data: BatchData, results: readonly StepResult[]): void;
+  /** OR32: a replay has led to another state, which is now the replica's last. */
+  onCorrected?(): void;
 }
 
+/** OR32: of one round. */
+const REPLAYED_BATCHES_MAX = 16;
+
 export class Follower {
-  readonly replica: Replica;
+  #replica: Replica;
+  /** OR32: the replay that is under way. */
+  #replay: Replica | undefined;
   listener: BatchListener | undefined;
   readonly #parts: FollowerParts;
   readonly #store: ReplicaStore;
@@ -61,18 +70,23 @@ export class Follower {
     const own = store.readCheckpoint();
     if (own === undefined) store.writeCheckpoint(FIRST_CHECKPOINT);
     this.#isUnproven = (imported?.checkpoint.batches ?? 0) > (own?.batches ?? 0);
-    const load = (batch: number): BatchData => {
-      const data = store.read(batch);
-      assert(data !== undefined, "the store has the batches that the replica needs");
-      return data;
-    };
-    const replica = new Replica(machine, { from: this.#isUnproven ? imported?.checkpoint : own, load });
-    this.replica = replica;
+    const replica = this.#replicaFrom(this.#isUnproven ? imported?.checkpoint : own);
+    this.#replica = replica;
     for (let data = store.read(replica.last.batches); data !== undefined; data = store.read(replica.last.batches)) replica.apply(data);
     for (const [at, data] of imported?.batches.entries() ?? []) {
       const batch = (imported?.checkpoint.batches ?? 0) + at;
       if (batch >= replica.last.batches) this.#fetched.set(batch, data);
     }
+  }
+
+  /** A replay may replace it (OR32). */
+  get replica(): Replica {
+    return this.#replica;
+  }
+
+  /** The newest record that it has had proven. */
+  get record(): RollupRecord | undefined {
+    return this.#record;
   }
 
   /** The state of the newest final root that has been compared with the replica. Until there is one, nothing may rest on the replica. */
@@ -101,8 +115,37 @@ export class Follower {
     return replica.last.batches < record.batches;
   }
 
+  /** OR32: begins to run the stored batches again from the final state before them, without any result of the listener. */
+  startReplay(): void {
+    this.#replay ??= this.#replicaFrom(this.#replica.first);
+  }
+
+  /** Runs a few more batches of the replay, so that the moves of other disputes go on. Undefined: none is under way. */
+  continueReplay(): "replaying" | "same" | "corrected" | undefined {
+    if (this.#replay === undefined) return undefined;
+    const [replay, { last }] = [this.#replay, this.#replica];
+    for (let left = REPLAYED_BATCHES_MAX; left > 0 && replay.last.batches < last.batches; left--)
+      replay.apply(this.#load(replay.last.batches));
+    if (replay.last.batches < last.batches) return "replaying";
+    this.#replay = undefined;
+    if (rootOfTree(replay.last.tree) === rootOfTree(last.tree)) return "same";
+    this.#replica = replay;
+    this.listener?.onCorrected?.();
+    return "corrected";
+  }
+
   close(): void {
     this.#store.close();
+  }
+
+  #replicaFrom(from: Checkpoint | undefined): Replica {
+    return new Replica(this.#parts.machine, { from, load: (batch) => this.#load(batch), nodesMax: this.#parts.nodesMax });
+  }
+
+  #load(batch: number): BatchData {
+    const data = this.#store.read(batch);
+    assert(data !== undefined, "the store has the batches that the replica needs");
+    return data;
   }
 
   /** Testnets share one chain id, so a folder may be of an earlier one. Its batches then have other times. */
@@ -127,6 +170,8 @@ export class Follower {
   }
 
   #applyFreed(data: BatchData): void {
+    // The store lacks these batches. A later final root decides about the replica.
+    this.#replay = undefined;
     this.#isUnproven = true;
     this.#apply({ data });
     this.replica.forget(this.replica.last.batches);
@@ -178,6 +223,8 @@ export class Follower {
     if (batches === record.batches && (steps !== record.steps || taken !== record.taken || timeMs !== record.timeMs))
       throw this.#diverged("the rollup's counters are others");
     if (!this.#isUnproven && record.freedBatches <= replica.first.batches) return;
+    // A replay needs the stored batches, and nothing may be stored that rests on a replica in doubt.
+    if (this.#replay !== undefined) return;
     replica.forget(record.freedBatches);
     this.#store.writeCheckpoint(replica.first);
     this.#isUnproven = false;

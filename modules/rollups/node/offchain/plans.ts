@@ -49,8 +49,7 @@ export class Plans {
 
   /** `base` is the state after the batches that are proven posted. */
   constructor(machine: Machine, folder: Folder, base: Checkpoint) {
-    // Only calls with a valid signature are planned.
-    this.#machine = { ...machine, verifyEd25519: () => true };
+    this.#machine = machine;
     this.#base = base;
     const { file, records } = RecordFile.open(folder, LOG_FILE, headerOf(machine));
     this.#log = file;
@@ -80,10 +79,11 @@ export class Plans {
     return plan;
   }
 
-  /** `before` is the tree for a plan's first entry. */
+  /** `before` is the tree for a plan's first entry. A call must have a valid signature. */
   add(plan: Plan, entry: Entry, before?: Tree): void {
     const isCall = entry instanceof Uint8Array;
-    plan.results.push(step(this.#machine, plan.results.length === 0 ? before : plan.results.at(-1)?.tree, entry, plan.timeMs));
+    const tree = plan.results.length === 0 ? before : plan.results.at(-1)?.tree;
+    plan.results.push(step(this.#machine, tree, entry, plan.timeMs, { isCallVerified: true }));
     plan.fuel += isCall ? declaredFuelOf(entry) : entry.fuel;
     if (isCall) plan.calls.push(entry);
   }

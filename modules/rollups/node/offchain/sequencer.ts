@@ -43,6 +43,8 @@ const SENDERS_MAX = 65_536;
 const SENDER_SHARE = 1 / 8;
 /** No receipt is given once the chain has not been read for so long, or for half of `forceMs`. */
 const VIEW_AGE_MS_MAX = 30_000;
+/** OR33: how often the balance is read. */
+const FUNDED_MS = 1_000;
 const [PAUSE_MS, IDLE_MS] = [25, 100];
 /** The chain will never take the batch as it is. */
 const VOIDING = ["badTime", "badBatch", "inboxOverdue"];
@@ -57,6 +59,7 @@ export class Sequencer {
   /** Inbox entries that no plan has, from the number `from` on. */
   #waiting: { readonly from: number; readonly entries: InboxEntry[] } = { from: 0, entries: [] };
   #openedMs = 0;
+  #fundedUntilMs = 0;
   readonly #promised = createBoundedMap<string, Promised>(RECEIPTS_MAX);
   readonly #limiters = createBoundedMap<string, RateLimiter>(SENDERS_MAX);
   /** After a failed write, memory has calls that the log may lack. */
@@ -72,6 +75,7 @@ export class Sequencer {
     follower.listener = {
       expected: (batch) => (plans.list[0]?.batch === batch ? { data: dataOf(plans.list[0]), results: plans.list[0].results } : undefined),
       onApplied: (_before, _data, results) => plans.rebase(follower.replica.last, results),
+      onCorrected: () => plans.rebase(follower.replica.last, []),
     };
   }
 
@@ -113,6 +117,9 @@ export class Sequencer {
     if (plans.list.length === 0) return IDLE_MS;
     const plan = this.#nextToPost(sent);
     if (plan === undefined) return PAUSE_MS;
+    await this.#keepDefenceFee(view);
+    // The verifier's loop may have voided it meanwhile.
+    if (!plans.list.includes(plan)) return 0;
     plan.isSealed = true;
     await this.#inFlight.add(plan, this.#post(plan));
     return 0;
@@ -120,6 +127,19 @@ export class Sequencer {
 
   close(): void {
     this.#plans.close();
+  }
+
+  /** OR33: batches do not spend what the defence of an open claim may cost. */
+  async #keepDefenceFee({ claims }: ChainView): Promise<void> {
+    const { chain, clock } = this.#parts;
+    if (clock.nowMs() < this.#fundedUntilMs || !claims.some(({ claimant }) => claimant === chain.account)) return;
+    const [balance, fee] = await Promise.all([chain.balance(), chain.defenceFee()]);
+    if (balance < fee)
+      throw new ChainError(
+        "feesReserved",
+        `No batch is posted while the account has a claim and less than ${fee} smallest units for its defence.`,
+      );
+    this.#fundedUntilMs = clock.nowMs() + FUNDED_MS;
   }
 
   /** `sent` were in flight when the view was read. */
@@ -251,7 +271,8 @@ export class Sequencer {
     let calls = 0;
     for (const bytes of plans.orphans.splice(0, BATCH_ENTRIES_MAX - (plans.open?.calls.length ?? 0))) {
       const { sender, nonce } = decodeCall(bytes) as RollupCall;
-      if (nonce === nonceOf(plans.head.tree, sender)) {
+      // OR15, as in `#admit`.
+      if (nonce === nonceOf(plans.head.tree, sender) && (nonce > 0 || hasRoom(this.#parts.follower.replica.machine, plans.head.tree))) {
         this.#plan(bytes);
         calls++;
       } else this.#promised.delete(toHex(sha256(bytes)));

@@ -4,9 +4,10 @@
 import { createBoundedMap } from "../../../../types/collections/bounded_map.ts";
 import { BATCH_ENTRIES_MAX, fuelDrawnBy, stakeOf } from "../../../../types/rollups/terms.ts";
 import { type Move, nextClaim, nextMoves, type OpenClaim } from "../../replica/moves.ts";
-import { ChainError, type ChainView, type Clock, isUrgent, type Report, type RollupChain, type RollupOperation } from "./chain.ts";
+import { ChainError, type ChainView, type Clock, isTimed, isUrgent, type Report, type RollupChain, type RollupOperation } from "./chain.ts";
 import type { Follower } from "./follower.ts";
 import { InFlight } from "./in_flight.ts";
+import { OwnClaims } from "./own_claims.ts";
 
 export interface VerifierParts {
   readonly chain: RollupChain;
@@ -39,8 +40,7 @@ const REMEMBERED_MAX = 16_384;
 /** Another account was faster, or the view was old. */
 const RACES = ["wrongMove", "claimNotFound", "disputeNotFound", "alreadyDisputing", "wrongBatch", "alreadyPaid", "badClaim", "badProof"];
 
-/** Whether a clock runs against this operation. */
-const kindOf = (due: DueOperation) => (isUrgent(due) || due.operation === "prove" ? "timed" : "untimed");
+const kindOf = (due: DueOperation) => (isTimed(due) ? "timed" : "untimed");
 
 export class Verifier {
   readonly #parts: VerifierParts;
@@ -50,11 +50,18 @@ export class Verifier {
   readonly #tries = createBoundedMap<string, { readonly count: number; readonly againMs: number }>(REMEMBERED_MAX);
   /** The claims that this account disputes, with the count of refuted claims when each was last seen open. */
   readonly #disputed = new Map<number, number>();
+  readonly #own: OwnClaims;
   #lastError = "";
 
   constructor(parts: VerifierParts) {
     this.#parts = parts;
     this.#inFlight = new InFlight(parts.clock);
+    this.#own = new OwnClaims(parts);
+  }
+
+  /** OR32: a claim of its own was refuted. */
+  get hasStoppedClaiming(): boolean {
+    return this.#own.isStopped;
   }
 
   /** Returns the view that it has acted on, and how long to pause. Throws as `Follower.advance` does. */
@@ -63,6 +70,7 @@ export class Verifier {
     this.#inFlight.check();
     this.#unseen = this.#inFlight.labels();
     const view = await chain.view();
+    this.#own.note(view);
     // The moves that the replica can make must wait neither for the replay of new batches, nor for a node that withholds them.
     const hasMoved = follower.final !== undefined && view.disputes.length > 0 && (await this.#act(view, NO_DUTIES));
     const behind = await follower.advance(view).catch((error: unknown) => {
@@ -71,8 +79,12 @@ export class Verifier {
     });
     const isBusy = hasMoved || (follower.final !== undefined && (await this.#act(view, behind === false ? duties : NO_DUTIES)));
     if (behind instanceof ChainError) throw behind;
+    const isReplaying = await this.#own.review();
     const idleMs = Math.max(PAUSE_MS.min, Math.min(PAUSE_MS.max, view.periodMs / 100));
-    return { view, pauseMs: behind || isBusy ? 0 : this.isInvolved(view, { inDispute: true }) ? PAUSE_MS.inDispute : idleMs };
+    return {
+      view,
+      pauseMs: behind || isBusy || isReplaying ? 0 : this.isInvolved(view, { inDispute: true }) ? PAUSE_MS.inDispute : idleMs,
+    };
   }
 
   /** Whether the account has a bond or a stake that it must stay to defend, or may get one by a transaction in flight. */
@@ -136,10 +148,10 @@ export class Verifier {
   #isClaimDue({ claims, disputeMs, periodMs }: ChainView, claimsMax: number): boolean {
     const isRecent = ({ claimant, endsMs }: OpenClaim): boolean =>
       claimant === this.#parts.chain.account && endsMs - periodMs + periodMs / claimsMax > disputeMs;
-    return claimsMax > 0 && !claims.some(isRecent);
+    return claimsMax > 0 && this.#own.mayClaim && !claims.some(isRecent);
   }
 
-  /** A claimant that cannot pay for its moves loses its bond, so one stake stays in the account, and at least one defence. */
+  /** A claimant that cannot pay for its moves loses its bond, so one stake stays in the account, and at least one defence (OR33). */
   async #canBond({ bond }: ChainView): Promise<boolean> {
     const fee = await this.#parts.chain.defenceFee();
     let needed = bond + stakeOf(bond);
