@@ -86,11 +86,11 @@ export async function setLimit(client: Client, request: BridgeLimit, options: Op
   return governOrGuard(client, raw.operations.limit({ bridge, asset, ...bucketOf(request, route.decimals) }), options);
 }
 
-/** The guardian acts at once. One that is also a key announces what a guardian may not do. */
+/** The guardian acts at once, and urgently (BR74). One that is also a key announces what a guardian may not do. */
 export async function governOrGuard(client: Client, operation: ModuleOperation, options: OperationOptions = {}): Promise<Governed> {
   if ((await client.use(venue).venue.status()).guardian === client.account) {
     try {
-      return { receipt: await client.send([operation], options), announcement: undefined };
+      return { receipt: await client.send([operation], { urgent: true, ...options }), announcement: undefined };
     } catch (error) {
       if (!(error instanceof ClientError && error.reason === "notApproved")) throw error;
     }

@@ -7,7 +7,7 @@ import type { ChainId } from "../ids.ts";
 import { tableProofCodec } from "../modules/table_proof.ts";
 import { isFastKind } from "../votes/fast_finality.ts";
 import { type ValidatorSet, validatorSetCodec } from "../votes/validator_set.ts";
-import { type Certificate, certificateFromSsz, certificateToSsz, certificateType } from "../votes/vote.ts";
+import { type Certificate, certificateFromSsz, certificateToSsz, certificateType, type VoteKind } from "../votes/vote.ts";
 import { PACKET_BYTES_MAX } from "./packet.ts";
 import { EVIDENCE_BYTES_MAX, EVIDENCE_BYTES_MIN, LINKED_HEADERS_MAX, OUTBOX_RECORDS, RELAY_PACKETS_MAX } from "./terms.ts";
 
@@ -79,39 +79,47 @@ const paddingFor = (sszBytes: number): Uint8Array => new Uint8Array(Math.max(0, 
 /** The size of the encoding before it is padded. An operation takes EVIDENCE_BYTES_MAX at most. */
 export const evidenceBytesOf = (evidence: Evidence): number => 1 + evidenceType.value_serializedSize(unpadded(evidence));
 
-/** `encode` asserts that `evidenceBytesOf` is within the bound. */
-export const evidenceCodec: Codec<Evidence> = defineCodec({
-  name: "BridgeEvidence",
-  version: 1,
-  type: evidenceType,
-  bytesMax: EVIDENCE_BYTES_MAX,
-  toSsz(evidence: Evidence) {
-    const value = unpadded(evidence);
-    return { ...value, padding: paddingFor(evidenceType.value_serializedSize(value)) };
-  },
-  fromSsz(value): Evidence | undefined {
-    const finalities: Finality[] = [];
-    for (const shown of value.finalities) {
-      const decoded = validatorSetCodec.decode(shown.set);
-      const set = decoded.ok ? decoded.value : shown.set.length === 0 ? finalities[0]?.set : undefined;
-      const headers = shown.headers.map((bytes) => blockHeaderCodec.decode(bytes)).flatMap((header) => (header.ok ? [header.value] : []));
-      const certificate = certificateFromSsz(shown.certificate);
-      if (set === undefined || certificate === undefined || headers.length === 0 || headers.length < shown.headers.length) return undefined;
-      // FF14: earlier releases cannot decode these kinds, and an operation must have one result in all.
-      if (isFastKind(certificate.ballot.kind)) return undefined;
-      if (decoded.ok && set.epoch === finalities[0]?.set.epoch) return undefined;
-      finalities.push({ set, headers, certificate });
-    }
-    const padding = paddingFor(evidenceType.value_serializedSize(value) - value.padding.length);
-    if (finalities.length === 0 || !bytesEqual(value.padding, padding)) return undefined;
-    const [proofs] = value.proofs;
-    return {
-      chainId: hashFromBytes<ChainId>(value.chainId),
-      finalities,
-      proofs: proofs && { ...proofs, previous: hashFromBytes(proofs.previous) },
-    };
-  },
-});
+/** `encode` asserts that `evidenceBytesOf` is within the bound. FF14: it decodes no FC or KC, since earlier releases cannot, and an
+ *  operation must have one result in all. */
+export const evidenceCodec: Codec<Evidence> = codecWithout(isFastKind);
+
+/** BR71: the same format with fast certificates. */
+export const forkEvidenceCodec: Codec<Evidence> = codecWithout((kind) => kind === "keep");
+
+function codecWithout(isRefused: (kind: VoteKind) => boolean): Codec<Evidence> {
+  return defineCodec({
+    name: "BridgeEvidence",
+    version: 1,
+    type: evidenceType,
+    bytesMax: EVIDENCE_BYTES_MAX,
+    toSsz(evidence: Evidence) {
+      const value = unpadded(evidence);
+      return { ...value, padding: paddingFor(evidenceType.value_serializedSize(value)) };
+    },
+    fromSsz(value): Evidence | undefined {
+      const finalities: Finality[] = [];
+      for (const shown of value.finalities) {
+        const decoded = validatorSetCodec.decode(shown.set);
+        const set = decoded.ok ? decoded.value : shown.set.length === 0 ? finalities[0]?.set : undefined;
+        const headers = shown.headers.map((bytes) => blockHeaderCodec.decode(bytes)).flatMap((header) => (header.ok ? [header.value] : []));
+        const certificate = certificateFromSsz(shown.certificate);
+        if (set === undefined || certificate === undefined || headers.length === 0 || headers.length < shown.headers.length)
+          return undefined;
+        if (isRefused(certificate.ballot.kind)) return undefined;
+        if (decoded.ok && set.epoch === finalities[0]?.set.epoch) return undefined;
+        finalities.push({ set, headers, certificate });
+      }
+      const padding = paddingFor(evidenceType.value_serializedSize(value) - value.padding.length);
+      if (finalities.length === 0 || !bytesEqual(value.padding, padding)) return undefined;
+      const [proofs] = value.proofs;
+      return {
+        chainId: hashFromBytes<ChainId>(value.chainId),
+        finalities,
+        proofs: proofs && { ...proofs, previous: hashFromBytes(proofs.previous) },
+      };
+    },
+  });
+}
 
 function unpadded({ chainId, finalities, proofs }: Evidence) {
   return {

@@ -9,6 +9,11 @@ import { BLOCK_CALL_GAS_MAX, bridgeStateOf, RELAY_PACKETS_MAX } from "./terms.ts
 /** An idle end gets a header this often, which leaves half an hour for outages within the hour of BR10. */
 export const REFRESH_MS = 1_800_000;
 
+/** BR36: the declared gas of lending's `post`, which a pledge takes from its block. */
+const PLEDGE_GAS = 128;
+/** BR38: the packets that a relay still has work for after 350 results of calls. */
+const PACKETS_AFTER_RESULTS = 128;
+
 /** advance: the proof of the end of the target's `epoch`. relay: `header`, with the packets from the target's `received` on. */
 export type RelayStep = "advance" | "relay" | "wait";
 
@@ -36,8 +41,10 @@ export function leastProgressOf(
 ): Pick<BridgeRecord, "received" | "settled"> {
   const settled = Math.min(source.received, target.settled + RELAY_PACKETS_MAX);
   let [{ received }, gas] = [target, 0];
-  for (const bytes of settled < source.received ? [] : packets.slice(Math.max(0, received - first))) {
-    gas += decodePacket(bytes)?.gas ?? 0;
+  const count = settled < source.received ? 0 : settled > target.settled ? PACKETS_AFTER_RESULTS : RELAY_PACKETS_MAX;
+  for (const bytes of packets.slice(Math.max(0, received - first)).slice(0, count)) {
+    const packet = decodePacket(bytes);
+    gas += packet?.kind === "pledge" ? PLEDGE_GAS : (packet?.gas ?? 0);
     if (gas > BLOCK_CALL_GAS_MAX) break;
     received++;
   }

@@ -18,6 +18,9 @@ export const PAGE_RESULTS = 92;
 /** BR3: how far a header's time may be ahead of the block's, and for how long a validator set is trusted without a newer header. */
 export const HEADER_AHEAD_MS_MAX = 10_000;
 export const TRUST_MS = BOUNDARY_AGE_MS_MAX;
+/** BR70: how far the floor may stay behind the header of a relay, and how old an end's first header may be. */
+export const FLOOR_LAG_MS_MAX = 60_000;
+export const FIRST_HEADER_AGE_MS_MAX = HOUR_MS;
 /** A header and the descendants that link it to a certificate. */
 export const LINKED_HEADERS_MAX = 16;
 /** BR30: the evidence of an operation is padded to this size, so that its fee pays for a pairing. */

@@ -1,173 +1,199 @@
-/** BR8, BR49: compares each header that an end has accepted with its peer's chain, and freezes the end if they conflict. */
+/** BR8, BR49, BR72: compares each header that an end has accepted with its peer's chain, and freezes the end if they conflict. BR73: what
+ *  cannot be compared is never taken for true. */
 
 import "./codecs.ts";
 
+import { type FinalHeader, finalHeaderOf } from "../../../crypto/bridges/finality.ts";
 import { hashHeader } from "../../../crypto/hashes.ts";
-import { type BlockHeader, blockHeaderCodec } from "../../../types/blocks/block.ts";
+import { blockHeaderCodec } from "../../../types/blocks/block.ts";
 import { bridges as api, type BridgeRecord } from "../../../types/bridges/bridges.ts";
 import { evidenceBytesOf, evidenceCodec, type Finality } from "../../../types/bridges/evidence.ts";
-import { EVIDENCE_BYTES_MAX, LINKED_HEADERS_MAX } from "../../../types/bridges/terms.ts";
-import { Height, type TransactionHash } from "../../../types/ids.ts";
+import { EVIDENCE_BYTES_MAX, HEADER_AHEAD_MS_MAX } from "../../../types/bridges/terms.ts";
+import { GAS_KIND } from "../../../types/fees/work.ts";
+import type { TransactionHash } from "../../../types/ids.ts";
 import { decodeLongOperation } from "../../../types/modules/long_operation.ts";
-import { certificateRoute } from "../../../types/rpc/chain.ts";
+import { CHANGES } from "../../../types/revisions.ts";
+import { statusRoute } from "../../../types/rpc/status.ts";
+import { select } from "../../../types/schema/index.ts";
 import { signedTransactionCodec } from "../../../types/transactions/transaction.ts";
-import { type Certificate, certificateCodec } from "../../../types/votes/vote.ts";
-import { certifiedBlockOf } from "../../answers.ts";
-import { findCertificateError } from "../../certified_header.ts";
 import { ClientError, orThrow } from "../../modules/errors.ts";
-import { fail } from "../../modules/failures.ts";
-import { boundaryOf, READ, refusal, validatorsAt } from "../end.ts";
+import { type End, ignoreClientError, READ, refusal, validatorsAt } from "../end.ts";
 import { type Direction, RELAYING } from "./events.ts";
-import { closingOf } from "./relays.ts";
+import { certifiedAt, PeerChain } from "./peer_chain.ts";
 
-interface Accepted extends Pick<BlockHeader, "timeMs"> {
-  readonly epoch: number;
+interface Accepted extends FinalHeader {
+  /** Undefined: only the end's tables name the header. */
+  readonly transaction?: TransactionHash | undefined;
+}
+
+/** undecided: the peer has not reached the header's height or its time yet. */
+type Verdict = "clear" | "undecided" | "frozen";
+
+/** The events of the target's blocks above this height and from this time on. */
+interface Since {
   readonly height: number;
-  readonly hash: string;
-  /** Undefined: only the end's record names the header. */
-  readonly transaction: TransactionHash | undefined;
+  readonly timeMs: number;
 }
 
-interface Certified {
-  readonly header: BlockHeader;
-  readonly certificate: Certificate;
-}
-
-/** Returns true if all that the end has accepted is on the peer's chain, as far as that can still be told. */
+/** Returns true if all that the end has accepted since then is on the peer's chain. With `sinceMs` 0 it also looks again at what it has
+ *  cleared. Throws ClientError for what it cannot tell or prove, after it has looked at all the rest. */
 export type CheckHeaders = (end: BridgeRecord, options: { readonly sinceMs: number }) => Promise<boolean>;
 
 /** Most rounds find a few events, and each has a header and a certificate. */
 const PAGE_COUNTS = { first: 10, later: 100 } as const;
+const STATUS = select(statusRoute.response, ["finalHeight", "oldestHeight", "revision?"]);
+const PAUSE_ADVICE = "It has no claim paid meanwhile. Unless another relayer can tell, have the guardian pause the bridge.";
 
 export function createHeaderCheck(direction: Direction): CheckHeaders {
   /** The events of the target's blocks up to this one are done with. */
   let checkedHeight = 0;
   return async (end, { sinceMs }) => {
-    const { height, headerEpoch: epoch, headerMs, headerHash: hash } = end;
-    let isClear = true;
-    let newest: number | undefined;
-    for await (const page of acceptedSince(direction, { height: checkedHeight, timeMs: Math.max(sinceMs, end.checkpointMs) })) {
-      newest ??= page.height;
-      for (const accepted of page.headers) {
-        const verdict = await check(direction, accepted);
-        if (verdict === "frozen") return false;
-        isClear &&= verdict === "clear";
-      }
-    }
-    // A node without history has no events, and the highest header may be older than they are.
-    const highest = { height, epoch, hash, timeMs: headerMs as Accepted["timeMs"], transaction: undefined };
-    if (isClear && newest !== undefined) checkedHeight = newest;
-    return (height === 0 || (await check(direction, highest)) === "clear") && isClear;
+    const round = new Round(direction, end);
+    // The checkpoint has the peer's time, which may be ahead.
+    const since = { height: sinceMs === 0 ? 0 : checkedHeight, timeMs: Math.max(sinceMs, end.checkpointMs - HEADER_AHEAD_MS_MAX) };
+    const newest = await round.checkEvents(since).catch((error: unknown) => round.fail(error));
+    if (round.isClear && newest !== undefined) checkedHeight = newest;
+    await round.checkTables().catch((error: unknown) => round.fail(error));
+    return round.conclude();
   };
 }
 
-/** Newest first. */
-async function* acceptedSince({ target, signal }: Direction, since: { readonly height: number; readonly timeMs: number }) {
-  let before: string | undefined;
-  do {
-    const count = before === undefined ? PAGE_COUNTS.first : PAGE_COUNTS.later;
-    const read = await target.raw.events.accepted({ where: { bridge: target.bridge }, before, count }, { minHeight: 0, signal });
-    if (!read.ok && read.reason === "unanswered" && read.failure.type === "refused" && read.failure.code === "notFound") return;
-    const { value, height } = orThrow(read, READ);
-    const events = value.events.filter((event) => event.height > since.height && event.timeMs >= since.timeMs);
-    const headers = events.flatMap(({ transaction, fields }): Accepted[] => {
-      const header = blockHeaderCodec.decode(fields.header);
-      return header.ok ? [{ ...header.value, hash: fields.headerHash, transaction }] : [];
-    });
-    yield { height, headers };
-    before = events.length < count ? undefined : value.next;
-  } while (before !== undefined);
+class Round {
+  readonly #direction: Direction;
+  readonly #end: BridgeRecord;
+  #verdict: Verdict = "clear";
+  #failure: ClientError | undefined;
+  #peer: PeerChain | undefined;
+
+  constructor(direction: Direction, end: BridgeRecord) {
+    this.#direction = direction;
+    this.#end = end;
+  }
+
+  get isClear(): boolean {
+    return this.#verdict === "clear" && this.#failure === undefined;
+  }
+
+  /** One header that fails must not hide the others. A failure that has cost a fee is kept, since the pause depends on that (BR50). */
+  fail(error: unknown): undefined {
+    if (!(error instanceof ClientError)) throw error;
+    if (this.#failure === undefined || error.type === "executed") this.#failure = error;
+  }
+
+  conclude(): boolean {
+    if (this.#failure !== undefined && this.#verdict !== "frozen") throw this.#failure;
+    return this.isClear;
+  }
+
+  /** Newest first. Returns the height that the node had. */
+  async checkEvents(since: Since): Promise<number | undefined> {
+    const { target, signal } = this.#direction;
+    let [before, newest]: [string | undefined, number | undefined] = [undefined, undefined];
+    while (this.#verdict !== "frozen") {
+      const count = before === undefined ? PAGE_COUNTS.first : PAGE_COUNTS.later;
+      const read = await target.raw.events.accepted({ where: { bridge: target.bridge }, before, count }, { minHeight: 0, signal });
+      if (!read.ok && read.reason === "unanswered" && read.failure.type === "refused" && read.failure.code === "notFound")
+        throw noHistory();
+      const { value, height } = orThrow(read, READ);
+      newest ??= height;
+      const events = value.events.filter((event) => event.height > since.height && event.timeMs >= since.timeMs);
+      for (const { transaction, fields } of events) {
+        const header = blockHeaderCodec.decode(fields.header);
+        if (header.ok) await this.#check({ ...finalHeaderOf(header.value), transaction });
+      }
+      if (events.length < value.events.length) break;
+      before = value.next;
+      if (before !== undefined) continue;
+      if (!(await this.#reachesBack(value.fromHeight, since))) throw noHistory();
+      break;
+    }
+    return newest;
+  }
+
+  /** The highest header and the closing blocks may be older than the events, and a node without history has only them. */
+  async checkTables(): Promise<void> {
+    const [{ target, signal, knownHeaders }, end] = [this.#direction, this.#end];
+    const { height, headerEpoch, headerMs, headerHash, isClosing } = end;
+    if (height > 0) await this.#check({ epoch: headerEpoch, height, timeMs: headerMs, hash: headerHash, isClosing });
+    // A true header of an epoch shows that the sets before it were true.
+    const trueEpoch = knownHeaders.has(headerHash) ? headerEpoch : end.checkpointEpoch;
+    for (let epoch = end.epoch - 1; epoch >= trueEpoch; epoch--) {
+      const row = orThrow(await target.raw.replaced.get({ bridge: target.bridge, epoch }, { signal }), READ).value;
+      if (row === undefined) return;
+      await this.#check({ epoch, height: row.height, timeMs: row.headerMs, hash: row.headerHash, isClosing: true });
+    }
+  }
+
+  /** Whether a history that begins at this height has all events since then. */
+  async #reachesBack(fromHeight: number, since: Since): Promise<boolean> {
+    if (fromHeight <= since.height + 1) return true;
+    const { target, signal } = this.#direction;
+    const first = await certifiedAt({ client: target.client, isFast: true, signal }, fromHeight);
+    return typeof first === "object" && first.header.timeMs <= since.timeMs;
+  }
+
+  async #check(accepted: Accepted): Promise<void> {
+    // A header from before the checkpoint was accepted before a thaw.
+    if (this.#verdict === "frozen" || accepted.timeMs < this.#end.checkpointMs || this.#direction.knownHeaders.has(accepted.hash)) return;
+    const verdict = await this.#compare(accepted).catch((error: unknown) => this.fail(error));
+    if (verdict !== undefined && verdict !== "clear") this.#verdict = verdict;
+  }
+
+  async #compare(accepted: Accepted): Promise<Verdict> {
+    const { source, signal, knownHeaders } = this.#direction;
+    this.#peer ??= await openPeerChain(this.#direction);
+    const own = await this.#peer.blockAt(accepted.height);
+    if (typeof own === "object" && hashHeader(own.header) === accepted.hash) {
+      knownHeaders.set(accepted.hash, true);
+      return "clear";
+    }
+    const trust = await validatorsAt(source.client, accepted.epoch, signal);
+    // A false set has come by a false closing block, which is the one to report.
+    const isTrueSet = trust !== undefined && trust.validators.hash === (await this.#setHashOf(accepted.epoch));
+    const witness = isTrueSet ? await this.#peer.witnessAgainst(accepted, { trust, sinceMs: this.#end.checkpointMs }) : undefined;
+    if (witness !== undefined) return freeze(this.#direction, accepted, witness);
+    if (own === undefined) return "undecided";
+    const what = `This end has accepted a header for the peer's height ${accepted.height}`;
+    if (own === "pruned") throw refusal("headerUnchecked", `${what}, which the peer's node has pruned. Use an archive. ${PAUSE_ADVICE}`);
+    throw refusal("forkUnproven", `${what} that is not the peer's, and the relayer finds no proof of it. ${PAUSE_ADVICE}`);
+  }
+
+  async #setHashOf(epoch: number): Promise<string | undefined> {
+    const { target, signal } = this.#direction;
+    if (epoch === this.#end.epoch) return this.#end.setHash;
+    return orThrow(await target.raw.replaced.get({ bridge: target.bridge, epoch }, { signal }), READ).value?.setHash;
+  }
 }
 
-/** undecided: the peer has not reached the header's height or its time yet, or cannot prove its own block yet. */
-async function check(direction: Direction, accepted: Accepted): Promise<"clear" | "undecided" | "frozen"> {
-  const { source, target, signal, knownHeaders, report } = direction;
-  if (knownHeaders.has(accepted.hash)) return "clear";
-  const own = await certifiedAt(direction, accepted.height);
-  if (own === "pruned" || (own !== undefined && hashHeader(own.header) === accepted.hash)) {
-    knownHeaders.set(accepted.hash, true);
-    return "clear";
-  }
-  const witness = await witnessAgainst(direction, accepted, own);
-  if (witness === undefined) return "undecided";
+const noHistory = (): ClientError =>
+  refusal("headerUnchecked", `This end's node lacks the events of the hold. Use one with \`rpc.history\`. ${PAUSE_ADVICE}`);
+
+async function openPeerChain({ source, target, signal }: Direction): Promise<PeerChain> {
+  const statusOf = ({ client }: End) => client.read((rpc) => rpc.call(statusRoute, {}, { read: STATUS.read, signal }), { signal });
+  const [heights, { revision = 0 }] = await Promise.all([statusOf(source), statusOf(target)]);
+  return new PeerChain({ client: source.client, isFast: revision >= CHANGES.recentBridgeHeaders.revision, signal }, heights);
+}
+
+async function freeze(direction: Direction, accepted: Accepted, witness: Finality): Promise<"frozen"> {
+  const { source, target, signal, report } = direction;
   const { chainId } = await source.client.chain();
   const both = { chainId, finalities: [witness, ...(await finalitiesOf(direction, accepted))] };
   // One header is enough against the highest accepted one, or against a closing block.
   const evidence = evidenceCodec.encode(evidenceBytesOf(both) <= EVIDENCE_BYTES_MAX ? both : { chainId, finalities: [witness] });
-  const { height } = await target.client.send([target.raw.operations.fork({ bridge: target.bridge, evidence })], { ...RELAYING, signal });
+  const fork = target.raw.operations.fork({ bridge: target.bridge, evidence });
+  const { height } = await target.client.send([fork], { ...RELAYING, urgent: true, signal });
   report({ type: "fork", height, peerHeight: accepted.height });
   return "frozen";
-}
-
-/** A final header of the peer's chain that cannot be on one chain with the accepted one. `own` is the peer's at that height. */
-async function witnessAgainst(direction: Direction, accepted: Accepted, own: Certified | undefined): Promise<Finality | undefined> {
-  const { source, signal } = direction;
-  const boundary = await boundaryOf(source.client, accepted.epoch, signal);
-  if (boundary !== undefined && boundary.closing.height <= accepted.height) {
-    const trust = await validatorsAt(source.client, accepted.epoch, signal);
-    return hashHeader(boundary.closing) === accepted.hash ? undefined : trust && closingOf(boundary, trust.validators.set);
-  }
-  if (own !== undefined) return finalityOf(direction, own);
-  const { finalHeight } = await source.client.read((rpc) => rpc.status({ signal }), { signal });
-  const head = finalHeight < accepted.height ? await certifiedAt(direction, finalHeight) : undefined;
-  return typeof head === "object" && head.header.timeMs >= accepted.timeMs ? finalityOf(direction, head) : undefined;
-}
-
-/** Links a block to the certificate that made it final, and checks that, so that no node makes the relayer pay for false evidence. */
-async function finalityOf(direction: Direction, first: Certified): Promise<Finality | undefined> {
-  const { source, signal } = direction;
-  const trust = await validatorsAt(source.client, first.header.epoch, signal);
-  const boundary = await boundaryOf(source.client, first.header.epoch, signal);
-  const headers: BlockHeader[] = [];
-  for (let at: Awaited<ReturnType<typeof certifiedAt>> = first; typeof at === "object" && trust !== undefined; ) {
-    const { header } = at;
-    const isClosing = boundary !== undefined && boundary.closing.height === header.height;
-    const last = isClosing ? closingOf(boundary, trust.validators.set) : { headers: [header], certificate: at.certificate };
-    headers.push(...last.headers);
-    const certified = headers.at(-1) as BlockHeader;
-    if (headers.length > LINKED_HEADERS_MAX) break;
-    if (last.certificate.ballot.height <= certified.height) {
-      const error = findCertificateError(last.certificate, certified, trust);
-      if (error !== undefined) return orThrow<never>(fail(error), { what: `The peer's block ${header.height} is not proven` });
-      return { set: trust.validators.set, headers, certificate: last.certificate };
-    }
-    at = await certifiedAt(direction, header.height + 1);
-  }
-  if (headers.length <= LINKED_HEADERS_MAX) return undefined;
-  const advice = "Its node has no certificate near that block, so it cannot prove the fork. Use a node that was running then.";
-  throw refusal("forkUnproven", `This end has accepted a header that conflicts with the peer's block ${first.header.height}. ${advice}`);
-}
-
-/** What the node shows, unverified. Undefined: it has no such block yet. FF14: evidence needs a CC, for which the node may wait. */
-function certifiedAt({ source, signal }: Direction, height: number): Promise<Certified | "pruned" | undefined> {
-  return source.client.read<Certified | "pruned" | undefined>(
-    async (rpc) => {
-      const answer = await rpc.call(certificateRoute, { height: Height.of(height) }, { read: certifiedBlockOf, signal });
-      if (!answer.ok) {
-        const code = answer.failure.type === "refused" ? answer.failure.code : undefined;
-        if (code === "pruned") return { ok: true, value: code };
-        return code === "notFound" || code === "badRequest" ? { ok: true, value: undefined } : answer;
-      }
-      const [header, certificate] = [blockHeaderCodec.decode(answer.value.header), certificateCodec.decode(answer.value.certificate)];
-      if (!header.ok || !certificate.ok || header.value.height !== height) return fail("malformedHeader");
-      if (certificate.value.ballot.kind !== "commit") return fail("notCommit");
-      return { ok: true, value: { header: header.value, certificate: certificate.value } };
-    },
-    { signal },
-  );
 }
 
 /** The evidence with which the header was accepted. Its event lacks the descendants that may link it to its certificate. */
 async function finalitiesOf({ target, signal }: Direction, { transaction }: Accepted): Promise<readonly Finality[]> {
   if (transaction === undefined) return [];
-  const bytes = await target.client
-    .read((rpc) => rpc.transactionBytes(transaction, { signal }), { signal })
-    .catch((error: unknown) => {
-      if (!(error instanceof ClientError)) throw error;
-      return new Uint8Array(0);
-    });
-  const signed = signedTransactionCodec.decode(bytes);
-  const payload = signed.ok ? decodeLongOperation(signed.value.payload.operations)?.payload : undefined;
+  const bytes = await target.client.read((rpc) => rpc.transactionBytes(transaction, { signal }), { signal }).catch(ignoreClientError);
+  const signed = bytes && signedTransactionCodec.decode(bytes);
+  // GW3: a gas slot may follow the operation.
+  const slots = signed?.ok === true ? signed.value.payload.operations.filter(({ kind }) => kind !== GAS_KIND) : [];
+  const payload = decodeLongOperation(slots)?.payload;
   const input = payload && api.operations.relay.decode(payload, 0);
   const evidence = input && evidenceCodec.decode(input.evidence);
   return evidence?.ok === true ? evidence.value.finalities.slice(0, 1) : [];

@@ -6,10 +6,9 @@ import { createBoundedMap } from "../../../types/collections/bounded_map.ts";
 import type { Client } from "../../modules/client.ts";
 import { checkKeys, inputError, orThrow, show } from "../../modules/errors.ts";
 import { endOf, READ } from "../end.ts";
-import { createClaimPayer } from "./claims.ts";
 import { type Direction, type RelayerEvent, repeat } from "./events.ts";
-import { createHeaderCheck } from "./forks.ts";
 import { relayAll } from "./relays.ts";
+import { createWatcher } from "./watcher.ts";
 
 /** What `startRelayer` takes. */
 export interface RelayerOptions {
@@ -32,9 +31,6 @@ export interface Relayer {
 }
 
 const SEARCH_MS = { unmet: 250, met: 2_000 } as const;
-const WATCH_MS = 500;
-/** Headers and claims are checked back to the start of the hold, and at least so far. */
-const LOOK_BACK_MS_MIN = 3_600_000;
 const KNOWN_HEADERS_MAX = 4_096;
 const DELAY_MS_MAX = 600_000;
 
@@ -63,7 +59,8 @@ export function startRelayer(options: RelayerOptions): Relayer {
       knownHeaders,
       report: (update) => onEvent?.({ ...update, bridge, end }),
     };
-    tasks.push(own(relayAll(direction)), own(watch(direction)));
+    const watch = createWatcher(direction);
+    tasks.push(own(relayAll(direction)), own(repeat(direction, () => watch(Date.now()))));
   }
 
   function search(end: 0 | 1): Promise<void> {
@@ -92,20 +89,6 @@ export function startRelayer(options: RelayerOptions): Relayer {
       return stopped;
     },
   };
-}
-
-/** BR49: claims are paid only while every accepted header is known to be the peer's. */
-function watch(direction: Direction): Promise<void> {
-  const { target, signal } = direction;
-  const [checkHeaders, payClaims] = [createHeaderCheck(direction), createClaimPayer(direction)];
-  return repeat(direction, async () => {
-    const status = orThrow(await target.raw.status({}, { signal }), READ).value;
-    const end = status?.bridges.find(({ bridge }) => bridge === target.bridge);
-    if (status === undefined || end === undefined || end.state === "frozen" || end.state === "expired") return 4 * WATCH_MS;
-    const isClear = await checkHeaders(end, { sinceMs: status.timeMs - Math.max(LOOK_BACK_MS_MIN, status.holdMs) });
-    if (isClear && end.state === "open" && end.openClaims > 0) await payClaims(Date.now());
-    return WATCH_MS;
-  });
 }
 
 function checked(options: RelayerOptions): RelayerOptions {

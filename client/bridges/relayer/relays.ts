@@ -25,6 +25,7 @@ import { type Certificate, certificateCodec } from "../../../types/votes/vote.ts
 import { fail, withAdvice } from "../../modules/failures.ts";
 import { boundaryOf, failureOf, readRecord, recordOf, refusal, validatorsAt, WAIT_MS } from "../end.ts";
 import { type Direction, RELAYING, repeat } from "./events.ts";
+import { keepForkFees } from "./fee_reserve.ts";
 import { createTargetReader, type TargetReader } from "./target.ts";
 
 export interface Shown {
@@ -87,6 +88,7 @@ export function relayAll(direction: Direction): Promise<void> {
     const evidence = { chainId, finalities, proofs: shown.proofs };
     bytesMax = proofsBytesMaxOf({ chainId, finalities }) - SPARE_BYTES;
     if (evidenceBytesOf(evidence) > EVIDENCE_BYTES_MAX) return IDLE_PAUSE_MS;
+    await keepForkFees(direction, "relay");
     const relay = target.raw.operations.relay({ bridge: target.bridge, evidence: evidenceCodec.encode(evidence) });
     const { height } = await target.client.send([relay], { ...RELAYING, signal });
     const { packets } = shown.proofs;
@@ -144,6 +146,7 @@ async function advance(direction: Direction, record: BridgeRecord, reader: Targe
   const [set, boundary] = [await trustedSetOf(direction, record), await boundaryOf(source.client, record.epoch, signal)];
   if (boundary === undefined || (await readRecord(target, signal)).epoch !== record.epoch) return 10 * IDLE_PAUSE_MS;
   const evidence = evidenceCodec.encode({ chainId: (await source.client.chain()).chainId, finalities: [closingOf(boundary, set)] });
+  await keepForkFees(direction, "advance");
   const result = await target.client
     .send([target.raw.operations.advance({ bridge: target.bridge, evidence })], { ...RELAYING, signal })
     .catch(async (error: unknown) => {

@@ -10,6 +10,7 @@ import type { Draft, Intent, Relay } from "./intents.ts";
 const OUTBOX_RECORDS = 4_096;
 const BLOCK_GAS_MAX = 32_768;
 const AHEAD_MS_MAX = 10_000;
+const FLOOR_LAG_MS_MAX = 60_000;
 const DISPUTE_STEP_MS_MAX = 2_000;
 
 interface Packet extends Draft {
@@ -65,12 +66,16 @@ export class EndModel {
   #disputeMs = 0;
   #blockGas = 0;
   #countsRunningGas = false;
+  #hasFloor = false;
+  /** BR70. Before the change it follows the highest header. */
+  #floor: BlockHeader | undefined;
 
   fund(account: string, asset: number, amount: bigint): void {
     this.balances.set(keyOf(account, asset), amount);
   }
 
-  beginBlock(timeMs: number, { pricedBridgeQueues }: Pick<Changes, "pricedBridgeQueues">): void {
+  beginBlock(timeMs: number, { pricedBridgeQueues, recentBridgeHeaders }: Changes): void {
+    this.#hasFloor = recentBridgeHeaders;
     this.#countsRunningGas = pricedBridgeQueues;
     const seconds = BigInt(Math.floor(timeMs / 1_000) - Math.floor(this.#timeMs / 1_000));
     for (const route of this.#routes.values()) refill(route, seconds * route.ratePerSecond);
@@ -167,6 +172,8 @@ export class EndModel {
     if (packets.length > 0 && outbox[next - 1] !== this.#received.at(-1)?.packet) return "its packets follow others than those that ran";
     const isForged = forged !== undefined;
     if (this.#contradicts(header, { isForged })) return this.#freeze();
+    const floor = this.#hasFloor ? this.#floor : undefined;
+    if (header.height < (floor?.height ?? 0)) return packets.length + results.length > 0 ? "its header is below the floor" : undefined;
     if (header.height > (known?.height ?? 0)) this.#highest = { header, isForged };
     for (const { result } of results) this.#settle(result);
     for (const packet of packets) {
@@ -178,6 +185,8 @@ export class EndModel {
       this.events.push(`received ${this.#received.length}: ${result}, ${packet.amount} to ${packet.to}`);
       this.#received.push({ packet, result });
     }
+    if (floor === undefined) this.#floor = this.#highest?.header;
+    else if (this.#received.length >= outbox.length || header.timeMs - floor.timeMs >= FLOOR_LAG_MS_MAX) this.#floor = header;
     return undefined;
   }
 

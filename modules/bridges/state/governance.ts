@@ -33,13 +33,18 @@ export function open(context: BridgesContext, { bridge, ...checkpoint }: Input<"
 export function pause(context: BridgesContext, { bridge }: Input<"pause">): Outcome {
   const { venue, block } = context;
   if (!venue.isApproved() && !venue.isGuardian()) return "notApproved";
-  const end = runningEndOf(context, bridge);
+  const end = findPausable(context, bridge);
   if (typeof end === "string") return end;
-  if (end.record.pausedMs !== 0 && block.timeMs - end.record.pausedMs < terms.PAUSE_EVERY_MS) return "pausedRecently";
   end.record.pausedMs = block.timeMs;
   saveEnd(end);
   context.emit.paused({ bridge, untilMs: block.timeMs + terms.PAUSE_MS });
   return "ok";
+}
+
+export function findPausable(context: BridgesContext, bridge: string) {
+  const end = runningEndOf(context, bridge);
+  if (typeof end === "string") return end;
+  return end.record.pausedMs !== 0 && context.block.timeMs - end.record.pausedMs < terms.PAUSE_EVERY_MS ? "pausedRecently" : end;
 }
 
 /** Applies the thaw that the plan's parameters name. Throws, which drops the plan, if it does not fit the bridge. */

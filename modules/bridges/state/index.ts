@@ -3,7 +3,7 @@
 import { areCertified } from "../../../crypto/bridges/finality.ts";
 import { decoded, implement, type ModuleState, type VerifyHook } from "../../../ledger/modules/interface.ts";
 import type { Issuer } from "../../../ledger/modules/remote.ts";
-import { evidenceCodec } from "../../../types/bridges/evidence.ts";
+import { forkEvidenceCodec } from "../../../types/bridges/evidence.ts";
 import { BRIDGE_ROUTES_MAX, BRIDGES_MAX, OUTBOX_RECORDS } from "../../../types/bridges/terms.ts";
 import { disputeTimeAfter } from "../../../types/modules/dispute_time.ts";
 import { bridges } from "../api.ts";
@@ -16,14 +16,15 @@ import { send } from "./outbox.ts";
 import { createQueries } from "./queries.ts";
 import { relay } from "./relay.ts";
 import { openRoute, setLimit } from "./routes.ts";
+import { createUrgency } from "./urgency.ts";
 
 /** Before revision 1, a relay settles up to 4,096 packets and runs 350, for less than 128 units each. */
 const OPERATION_WORK_MAX = 2 ** 20;
 
-/** BR3. The three operations with evidence have the same fields. */
+/** BR3. The three operations with evidence have the same fields. Each handler has refused the kinds of certificate that it does not take. */
 const verify: VerifyHook = (words, at, bls) => {
   const input = bridges.operations.relay.decode(new Uint8Array(words.buffer, words.byteOffset, words.byteLength), 4 * at);
-  const evidence = input && evidenceCodec.decode(input.evidence);
+  const evidence = input && forkEvidenceCodec.decode(input.evidence);
   return evidence?.ok === true && areCertified(evidence.value, bls);
 };
 
@@ -58,6 +59,7 @@ export const state: ModuleState = {
       },
       fullness: { outbox: outboxOf, calls: outboxOf },
       verify: { relay: verify, advance: verify, fork: verify },
+      urgent: context.changes.urgentDeadlines ? createUrgency(context) : {},
       queries: createQueries(context),
       callbacks: { issuer },
       activate() {

@@ -3,7 +3,7 @@
 import { type FinalHeader, finalHeaderOf, isFork, isLinked } from "../../../crypto/bridges/finality.ts";
 import { validatorSetContext } from "../../../crypto/hashes.ts";
 import { type BlockHeader, blockHeaderCodec, isClosing } from "../../../types/blocks/block_header.ts";
-import { type Evidence, evidenceCodec, type Finality } from "../../../types/bridges/evidence.ts";
+import { type Evidence, evidenceCodec, type Finality, forkEvidenceCodec } from "../../../types/bridges/evidence.ts";
 import { HEADER_AHEAD_MS_MAX, REPLACED_SETS_MAX } from "../../../types/bridges/terms.ts";
 import { certificateCodec } from "../../../types/votes/vote.ts";
 import {
@@ -25,8 +25,8 @@ const DROPPED_SETS_MAX = 8;
 export const headerOf = ({ headers }: Finality): BlockHeader => headers[0] as BlockHeader;
 
 /** BR30: undefined if it is malformed, too short, or of another chain than the peer. */
-export function evidenceOf({ record }: End, bytes: Uint8Array): Evidence | undefined {
-  const decoded = evidenceCodec.decode(bytes);
+export function evidenceOf({ record }: End, bytes: Uint8Array, codec = evidenceCodec): Evidence | undefined {
+  const decoded = codec.decode(bytes);
   return decoded.ok && decoded.value.chainId === record.peerChain ? decoded.value : undefined;
 }
 
@@ -41,16 +41,20 @@ export function findHeaderError({ context, record }: End, finality: Finality): B
 /** Notes a header whose certificate holds. Returns false if it proves a fork, which freezes the bridge. */
 export function accept(end: End, finality: Finality): boolean {
   const { context, bridge, record } = end;
+  if (freezeOnConflict(end, finality)) return false;
   const header = finalHeaderOf(headerOf(finality));
-  const other = findConflict(end, header);
-  if (other !== undefined) {
-    freeze(end, header, other);
-    return false;
-  }
   record.activeMs = Math.max(record.activeMs, Math.min(header.timeMs, context.block.timeMs));
   const encoded = { header: blockHeaderCodec.encode(headerOf(finality)), certificate: certificateCodec.encode(finality.certificate) };
   context.emit.accepted({ bridge, height: header.height, headerHash: header.hash, ...encoded });
   return true;
+}
+
+/** BR8: returns whether a header whose certificate holds conflicts with an accepted one, which freezes the bridge. */
+export function freezeOnConflict(end: End, finality: Finality): boolean {
+  const header = finalHeaderOf(headerOf(finality));
+  const other = findConflict(end, header);
+  if (other !== undefined) freeze(end, header, other);
+  return other !== undefined;
 }
 
 /** Whether a relay has shown the closing block of the newest set, and this is another header. That set is then known to have retired. */
@@ -94,19 +98,26 @@ export function advance(context: BridgesContext, { bridge, evidence }: Input<"ad
 }
 
 /** BR8. A paused or expired bridge takes the proof too, and a frozen one stays as it is. */
-export function proveFork(context: BridgesContext, { bridge, evidence }: Input<"fork">): Outcome {
+export function proveFork(context: BridgesContext, input: Input<"fork">): Outcome {
+  const found = findFork(context, input);
+  if (typeof found === "string") return found;
+  if (!context.isVerified()) return "badCertificate";
+  freeze(found.end, found.header, found.other);
+  return "ok";
+}
+
+/** The two headers that conflict, if their certificates hold. It only reads. */
+export function findFork(context: BridgesContext, { bridge, evidence }: Input<"fork">) {
   const end = endOf(context, bridge);
   if (end === undefined) return "bridgeNotFound";
-  const { finalities, proofs } = evidenceOf(end, evidence) ?? {};
+  // BR71.
+  const { finalities, proofs } = evidenceOf(end, evidence, context.changes.recentBridgeHeaders ? forkEvidenceCodec : evidenceCodec) ?? {};
   if (finalities === undefined || proofs !== undefined) return "badEvidence";
   if (!finalities.every((finality) => countsInForks(end, finality))) return "wrongSet";
   if (finalities.some((finality) => !isLinked(finality) || headerOf(finality).timeMs < end.record.checkpointMs)) return "badHeader";
   const [header, second] = finalities.map((finality) => finalHeaderOf(headerOf(finality))) as [FinalHeader, FinalHeader?];
   const other = second === undefined ? findConflict(end, header) : isFork(header, second) ? second : undefined;
-  if (other === undefined) return "noFork";
-  if (!context.isVerified()) return "badCertificate";
-  freeze(end, header, other);
-  return "ok";
+  return other === undefined ? "noFork" : { end, header, other };
 }
 
 function countsInForks({ context, bridge, record }: End, { set }: Finality): boolean {

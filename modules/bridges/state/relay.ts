@@ -5,13 +5,15 @@ import { verifyTableProof } from "../../../crypto/table_proof.ts";
 import type { BridgeRecord } from "../../../types/bridges/bridges.ts";
 import type { RelayProofs } from "../../../types/bridges/evidence.ts";
 import { decodePacket, PACKET_RESULTS, type Packet, type PacketResult } from "../../../types/bridges/packet.ts";
+import { lacks } from "../../../types/bridges/relay_plan.ts";
 import { BLOCK_CALL_GAS_MAX, OUTBOX_RECORDS } from "../../../types/bridges/terms.ts";
 import type { StateRoot } from "../../../types/ids.ts";
 import { FEE_ACCOUNT } from "../../../types/transactions/transaction.ts";
 import { bridges } from "../api.ts";
 import { type BridgeError, type BridgesContext, clockOf, type End, type Input, type Outcome, runningEndOf, saveEnd } from "./context.ts";
+import { floorOf, isTooOldToBeFirst, moveFloor } from "./floor.ts";
 import { receive, runningGasOf, wellFormed } from "./inbox.ts";
-import { accept, evidenceOf, findHeaderError, headerOf, isRetired, noteHighest } from "./light_client.ts";
+import { accept, evidenceOf, findHeaderError, freezeOnConflict, headerOf, isRetired, noteHighest } from "./light_client.ts";
 import { sentHeadAt, settle } from "./outbox.ts";
 import { hashResults, writeResults } from "./results.ts";
 
@@ -26,6 +28,8 @@ interface Update {
   readonly results: Uint8Array;
   readonly packets: readonly Fresh[];
   readonly acknowledged: number;
+  /** The peer's record under the relay's header. */
+  readonly peer: BridgeRecord;
 }
 
 /** BR38: what a relay charges for its evidence, and for each result and packet, beside what the kernel counts. */
@@ -41,10 +45,15 @@ export function relay(context: BridgesContext, { bridge, evidence }: Input<"rela
   const header = headerOf(finality);
   const error = findHeaderError(end, finality) ?? (isRetired(end, header) ? "wrongSet" : undefined);
   if (error !== undefined) return error;
+  const floor = context.changes.recentBridgeHeaders ? floorOf(end) : undefined;
+  if (floor !== undefined && isTooOldToBeFirst(end, header)) return "badHeader";
   context.work.charge(EVIDENCE_WORK);
   const update = updateOf(end, header.executedRoot, proofs);
   if (typeof update === "string") return update;
   if (!context.isVerified()) return "badCertificate";
+  // BR70. A relayer that has only lost a race brings nothing, and gets no error.
+  if (floor !== undefined && header.height < floor.height)
+    return freezeOnConflict(end, finality) || update.packets.length + update.results.length === 0 ? "ok" : "badHeader";
   if (!accept(end, finality)) return "ok";
   noteHighest(end, header);
   const paid = context.changes.pricedWork ? undefined : payForGas(context, update.packets);
@@ -56,6 +65,7 @@ export function relay(context: BridgesContext, { bridge, evidence }: Input<"rela
   runPackets(end, packets);
   hashResults(end);
   saveEnd(end);
+  if (floor !== undefined) moveFloor(end, floor, { header, isComplete: !lacks(end.record, update.peer) });
   if (packets.length + update.results.length > 0) context.remote.requestHeader();
   return "ok";
 }
@@ -86,7 +96,7 @@ function updateOf(end: End, root: StateRoot, proofs: RelayProofs): Update | Brid
   const packets = proofs.packets.length === 0 ? [] : newPacketsOf(end, { bridge, root, peer }, proofs);
   if (typeof packets === "string") return packets;
   // The outbox of an honest peer holds no more, so the ring keeps every result that it lacks.
-  return record.received + packets.length > acknowledged + OUTBOX_RECORDS ? "badProof" : { results, packets, acknowledged };
+  return record.received + packets.length > acknowledged + OUTBOX_RECORDS ? "badProof" : { results, packets, acknowledged, peer };
 }
 
 function newResultsOf(end: End, peer: BridgeRecord, shown: Uint8Array): Uint8Array | BridgeError {

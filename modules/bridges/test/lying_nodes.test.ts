@@ -2,6 +2,7 @@
 
 import t from "tap";
 import { createClaimPayer } from "../../../client/bridges/relayer/claims.ts";
+import { keepForkFees } from "../../../client/bridges/relayer/fee_reserve.ts";
 import { fetchRelay } from "../../../client/bridges/relayer/relays.ts";
 import { createTargetReader } from "../../../client/bridges/relayer/target.ts";
 import { createResults } from "../../../client/bridges/results.ts";
@@ -11,6 +12,8 @@ import { certificateCodec } from "../../../types/votes/vote.ts";
 import { openPair } from "./world.ts";
 
 const { signal } = new AbortController();
+const dimensions = (value) => ({ transaction: value, gas: value, sealed: 0, blob: 0 });
+const quoteOf = (floor, target = 0) => ({ floors: dimensions(floor), prices: dimensions(floor), targets: dimensions(target), weights: [] });
 const recordAt = (received) => ({ epoch: 0, height: 5, received, settled: 0 });
 
 /** `chain.word` is the node's word for `received`, and `chain.received` the truth. */
@@ -58,12 +61,30 @@ t.test("BR50: claims that a node invents are paid for ever more rarely", async (
   const sent = [];
   const raw = { claimsOf: async () => ({ ok: true, value: { claims: [{ claim: claim++, isDue: true }] } }), operations: { claim: Object } };
   const client = {
-    read: async () => ({ available: 0n }),
+    chain: async () => ({ genesis: { parameters: { feePerTransaction: 0, feePerOperation: 0 } } }),
+    read: async () => ({ available: 0n, ...quoteOf(0) }),
     send: async (_, { prove }) => ({ height: sent.push(nowMs), results: [prove ? "claimNotFound" : "ok"] }),
   };
   const pay = createClaimPayer({ target: { bridge: "venue", raw, client }, signal, report: () => t.fail("nothing was paid") });
-  for (; nowMs < 120_000; nowMs += 500) await pay(nowMs);
+  for (; nowMs < 120_000; nowMs += 500) await pay(nowMs, Number.POSITIVE_INFINITY);
   t.same([sent.length, sent.at(-1) - sent.at(-2)], [12, 30_000]);
+});
+
+t.test("BR75: a relayer keeps the fees of two forks at the highest prices, also if its node names none", async (t) => {
+  const relays = (available, quote) => {
+    const chain = async () => ({ genesis: { parameters: { feePerTransaction: 1, feePerOperation: 1 } } });
+    const target = { client: { chain, read: async () => ({ available, ...quote }) } };
+    return keepForkFees({ target, signal }, "relay").then(
+      () => "ok",
+      ({ reason }) => reason,
+    );
+  };
+  for (const [quote, needed] of [
+    [quoteOf(0), 2n * 2_049n + 8_193n],
+    [quoteOf(3), 3n * (2n * 2_049n + 8_193n)],
+    [quoteOf(1, 100), 2n * 1_024n * 2_049n + 8_193n],
+  ])
+    t.same([await relays(needed, quote), await relays(needed - 1n, quote)], ["ok", "feesReserved"]);
 });
 
 t.test("BR50: a node that alters or withholds packets or results is passed over before any fee", async (t) => {

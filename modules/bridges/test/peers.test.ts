@@ -6,13 +6,24 @@ import { openAccount, transfer } from "../../../client/operations.ts";
 import { remoteAccountOf } from "../../../crypto/bridges/packets.ts";
 import { hashHeader, sha256 } from "../../../crypto/hashes.ts";
 import { plannedModuleOf } from "../../../crypto/table_proof.ts";
+import { urgentClaimsOf } from "../../../test/support/urgent_claims.ts";
 import { evidenceCodec } from "../../../types/bridges/evidence.ts";
 import { encodePacket } from "../../../types/bridges/packet.ts";
-import { EVIDENCE_BYTES_MIN, PAUSE_EVERY_MS, PAUSE_MS, TRUST_MS } from "../../../types/bridges/terms.ts";
+import {
+  EVIDENCE_BYTES_MIN,
+  FIRST_HEADER_AGE_MS_MAX,
+  FLOOR_LAG_MS_MAX,
+  PAUSE_EVERY_MS,
+  PAUSE_MS,
+  TRUST_MS,
+} from "../../../types/bridges/terms.ts";
 import { concatBytes, toHex } from "../../../types/bytes.ts";
 import { ZERO_HASH } from "../../../types/ids.ts";
 import { encodeContent } from "../../../types/sealing/envelope.ts";
+import { revision } from "../../revision/api.ts";
+import { state as revisionState } from "../../revision/state/index.ts";
 import { bridges } from "../api.ts";
+import { REVISED } from "./watched_end.ts";
 import { BRIDGE, COIN, HOLD_MS, idOf, op, openPair, PARAMETERS, relay, signersOf, USD, VOUCHER } from "./world.ts";
 
 const START = 10n ** 18n;
@@ -200,6 +211,79 @@ t.test("BR8: a replaced set counts in forks for the hold, and a relay that confl
   send(home, "alice", "bob", 50n);
   t.equal(relay(home, peer, { finality: home.finality([home.header({ timeMs: peer.record.headerMs })]) }), "ok");
   t.same([peer.record.state, peer.has("bob", VOUCHER)], ["frozen", 0n]);
+});
+
+t.test("BR70: a header below the floor brings nothing, also on a bridge that was opened before the raise", async (t) => {
+  const { home, peer, send, settle } = openPair({ home: { later: [{ state: revisionState }] } });
+  send(home, "alice", "bob", 5_000n);
+  const early = peer.relayEvidence(0);
+  settle();
+  home.upgrade(plannedModuleOf(revision, REVISED.later[0].parameters));
+  // A true packet waits, so the forgery shows no more packets than the highest header.
+  send(peer, "bob", "carol", 70n);
+  t.equal(relay(peer, home, { countMax: 0 }), "ok");
+  const forged = peer.forgePackets(home, [payout(4_000n)]);
+  const old = peer.finality([peer.header({ height: 1, executedHeight: 0, timeMs: home.record.checkpointMs })]);
+  const { length } = home.events;
+  t.same([home.submit("relay", { ...forged, finalities: [old] }), home.submit("relay", early)], ["badHeader", "ok"]);
+  t.same([home.events.length, home.record.received], [length, 0]);
+  const late = peer.finality([peer.header({ height: 1, executedHeight: 0 })]);
+  t.same([home.submit("relay", { ...forged, finalities: [late] }), home.record.state, home.record.received], ["ok", "frozen", 0]);
+});
+
+t.test("BR4, BR70: newer headers without packets hold up no honest relay, and the floor stays within a minute of them", async (t) => {
+  const { home, peer, send } = openPair({ peer: REVISED });
+  const results = [1_000, FLOOR_LAG_MS_MAX].map((waitMs) => {
+    send(home, "alice", "bob", 50n);
+    const honest = home.relayEvidence(peer.record.received);
+    home.run([], waitMs);
+    return [relay(home, peer, { countMax: 0 }), peer.submit("relay", honest), peer.has("bob", VOUCHER)];
+  });
+  t.same(results, [
+    ["ok", "ok", 50n],
+    ["ok", "badHeader", 50n],
+  ]);
+  t.same([relay(home, peer), peer.has("bob", VOUCHER), peer.module.tables.replaced.count], ["ok", 100n, 0]);
+});
+
+t.test("BR70: the first header of an end is at most an hour old", async (t) => {
+  for (const [options, result] of [
+    [{}, "ok"],
+    [REVISED, "badHeader"],
+  ]) {
+    const { home, peer } = openPair({ home: options });
+    home.forge({ height: 0 });
+    home.reach(peer.timeMs + FIRST_HEADER_AGE_MS_MAX + 2);
+    t.equal(relay(peer, home), result);
+    peer.reach(home.timeMs);
+    t.equal(relay(peer, home), "ok");
+  }
+});
+
+t.test("BR71: from revision 1 a fast certificate proves a fork, and still nothing else", async (t) => {
+  for (const [options, result] of [
+    [{}, "badEvidence"],
+    [REVISED, "ok"],
+  ]) {
+    const { home, peer } = openPair({ home: options });
+    const fork = (how) => home.submit("fork", peer.evidence(peer.finality(), peer.finality([peer.header({ bodyRoot: OTHER })], how)));
+    t.equal(relay(peer, home, { finality: peer.finality(undefined, { kind: "fastVote" }) }), "badEvidence");
+    t.equal(fork({ kind: "keep" }), "badEvidence");
+    t.not(fork({ kind: "fastVote", count: 2 }), "ok");
+    t.equal(fork({ kind: "fastVote" }), result);
+  }
+});
+
+t.test("BR74: from revision 1 the guardian's pause, lower limit and fork are urgent while they have an effect", async (t) => {
+  const [{ home, peer }, old] = [openPair({ home: REVISED }), openPair().home];
+  const limit = (size) => op("limit", { asset: COIN, size, ratePerSecond: 0n });
+  const twins = peer.evidence(peer.finality(), peer.finality([peer.header({ bodyRoot: OTHER })]));
+  for (const slots of [limit(5n), op("pause"), op("fork", { evidence: evidenceCodec.encode(twins) })]) {
+    const isUrgentFrom = (name, { ledger } = home) => urgentClaimsOf(ledger, idOf(name), slots) !== undefined;
+    t.same([isUrgentFrom("guardian"), isUrgentFrom("alice"), isUrgentFrom("guardian", old)], [true, false, false]);
+    t.same([home.send("guardian", slots), isUrgentFrom("guardian")], ["ok", false]);
+  }
+  t.equal(urgentClaimsOf(home.ledger, idOf("guardian"), limit(6n)), undefined);
 });
 
 t.test("BR8: the guardian pauses a bridge for a day, once a week", async (t) => {

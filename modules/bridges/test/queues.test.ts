@@ -9,7 +9,7 @@ import { CALL_GAS_MAX, HELD_CLAIMS_MAX, OPEN_CLAIMS_MAX, RELAY_PACKETS_MAX } fro
 import { activeOf } from "../../margin/sim/world.ts";
 import { revision } from "../../revision/api.ts";
 import { state } from "../../revision/state/index.ts";
-import { BRIDGE, COIN, idOf, op, openPair, relay, USD } from "./world.ts";
+import { BRIDGE, COIN, idOf, op, openPair, relay, USD, VOUCHER } from "./world.ts";
 
 const DOLLAR = 1_000_000n;
 const parameters = { recordDeposit: 1_000n, recordsMax: 0 };
@@ -86,4 +86,25 @@ t.test("BR38: a relay applies the results that it has work for, and runs no pack
     [home.resultsOf("received"), new Set(home.resultsOf("settled")), lockedBy(home, "alice")],
     [["delivered"], new Set(["delivered"]), 0n],
   );
+});
+
+t.test("BR36, BR50: the relayer expects no more pledges than a block has gas for, so they cannot make it pause", async (t) => {
+  const { home, peer } = openPair({ peer: REVISED });
+  const pledge = op("pledge", { asset: COIN, amount: 10n, market: 1, subaccount: 0 });
+  for (let round = 0; round < 2; round++) home.must(["dave", ...new Array(150).fill(pledge)]);
+  const expected = leastProgressOf(peer.record, home.record, home.relayEvidence(0).proofs);
+  t.same([relay(home, peer), peer.record.received, expected.received], ["ok", 256, 256]);
+});
+
+t.test("BR38, BR50: nor more packets than a relay has work for after the results of calls", async (t) => {
+  const { home, peer } = openPair({ home: REVISED, peer: REVISED });
+  const call = op("call", { asset: COIN, amount: 10n, gas: 1, operations });
+  for (let round = 0; round < 5; round++) home.must(["dave", ...new Array(70).fill(call)]);
+  while (peer.record.received < 350) relay(home, peer);
+  const empty = op("call", { asset: VOUCHER, amount: 0n, gas: 1, operations });
+  for (let round = 0; round < 4; round++) peer.must(["dave", ...new Array(70).fill(empty)]);
+  const { proofs } = peer.relayEvidence(0);
+  const expected = leastProgressOf(home.record, peer.record, proofs);
+  t.same([relay(peer, home), home.record.settled], ["ok", expected.settled]);
+  t.ok(expected.received <= home.record.received && home.record.received < proofs.packets.length, `${home.record.received} have run`);
 });
