@@ -45,11 +45,11 @@ export async function chainOf(client: Client): Promise<ChannelChain> {
       return { record: proven.value, height: proven.height, timeMs: proven.header.timeMs };
     },
     disputeMs: async () => orThrow(await raw.clock.prove({}), READ).value?.disputeMs ?? 0,
-    async send(moves, { opens = [], debits } = {}) {
+    async send(moves, { opens = [], debits, isUrgent = false } = {}) {
       const openings = (await Promise.all([...new Set(opens)].map((asset) => ownOpening(client, { asset })))).flat();
       const operations = [...openings, ...moves.map((move) => ({ api, ...move }))];
       const receipt = await client
-        .send(operations, { atomic: false, sealed: isSealed ? undefined : false, debits })
+        .send(operations, { atomic: false, sealed: isSealed ? undefined : false, urgent: isUrgent && !isSealed, debits })
         .catch((error: unknown) => {
           const failed = expectClientError(error).receipt;
           if (failed !== undefined && failed.results.length > 0) return failed;

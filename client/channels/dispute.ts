@@ -38,8 +38,7 @@ const payoutMovesOf = (channel: number, { net, salt }: Pick<FirmState, "net" | "
 
 const collectMoveOf = (channel: number): ChannelMove => ({ name: "channelCollect", input: { channel } });
 
-function disputeMovesOf(channel: number, record: ChannelRecord, { firm, pending }: OwnStates, disputeMs: number): readonly ChannelMove[] {
-  if (firm !== null && overrules(signedHashOf(channel, firm), record, disputeMs)) return closingMovesOf(channel, firm);
+function settlingMovesOf(channel: number, record: ChannelRecord, { firm, pending }: OwnStates, disputeMs: number): readonly ChannelMove[] {
   if (disputeMs < record.endsAtMs) return [];
   const winner = [firm, pending, { net: record.net, salt: ZEROS }].find((state) => state && stateHashOf(state) === record.hash);
   return winner ? payoutMovesOf(channel, winner) : [];
@@ -63,7 +62,12 @@ export async function advance(
   }
   if (record.phase !== "closing") return "waiting";
   const disputeMs = await chain.disputeMs();
-  const moves = disputeMovesOf(channel, record, await own(), disputeMs);
+  const states = await own();
+  const signed = states.firm && signedHashOf(channel, states.firm);
+  // CH13: it goes alone, since a payout beside it would make the transaction ordinary.
+  if (signed !== null && overrules(signed, record, disputeMs))
+    return progressOf(await chain.send([{ name: "channelSubmit", input: signed }], { isUrgent: true }));
+  const moves = settlingMovesOf(channel, record, states, disputeMs);
   return moves.length === 0 ? "waiting" : progressOf(await chain.send(moves));
 }
 

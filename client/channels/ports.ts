@@ -54,10 +54,11 @@ export interface ChannelChain {
   prove(channel: number, minHeight: number): Promise<ProvenChannel>;
   /** Proven, so it may be behind but never ahead: nobody sends a move for which it is too late. */
   disputeMs(): Promise<number>;
-  /** Runs each move alone, in one transaction, and returns "ok" or an error's name for each. It first opens the sender's accounts in `opens`. */
+  /** Runs each move alone, in one transaction, and returns "ok" or an error's name for each. It first opens the sender's accounts in `opens`.
+   *  CH13: `isUrgent` marks a move against a deadline. */
   send(
     moves: readonly ChannelMove[],
-    options?: { readonly opens?: readonly number[]; readonly debits?: readonly number[] },
+    options?: { readonly opens?: readonly number[]; readonly debits?: readonly number[]; readonly isUrgent?: boolean },
   ): Promise<readonly string[]>;
 }
 

@@ -73,13 +73,19 @@ export class ServedChannels {
   }
 
   /** Proves a channel that is not served yet, and adds it unless `check` refuses. */
-  async admit(channel: number, check: (record: ChannelRecord) => Refusal | undefined): Promise<ServedChannel | Refusal> {
+  async admit(
+    channel: number,
+    check: (record: ChannelRecord) => Refusal | undefined | Promise<Refusal | undefined>,
+  ): Promise<ServedChannel | Refusal> {
     if (this.#unknownLooks >= UNKNOWN_LOOKS_MAX) return "busy";
     const view = new ChainView(this.#ports, { channel, height: 0 });
     this.#unknownLooks++;
-    const record = await view.look().finally(() => this.#unknownLooks--);
-    const refusal = record === undefined ? "notSeen" : this.#served.size >= this.#channelsMax ? "declined" : check(record);
+    const refusal = await view
+      .look()
+      .then((record) => (record === undefined ? "notSeen" : check(record)))
+      .finally(() => this.#unknownLooks--);
     if (refusal !== undefined) return refusal;
+    if (this.#served.size >= this.#channelsMax) return "declined";
     const served = this.#served.get(channel) ?? { view, enqueue: createQueue() };
     this.#served.set(channel, served);
     return served;

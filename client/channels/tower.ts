@@ -20,8 +20,9 @@ export interface TowerSettings {
   readonly onEvent?: ((event: TowerEvent) => void) | undefined;
 }
 
-export async function createTower(options: ChannelPorts & TowerSettings): Promise<ChannelService> {
-  const { chain, suite, accounts, onEvent } = options;
+/** CH14: `hasFees` says whether the account can pay the answers in one more channel. */
+export async function createTower(options: ChannelPorts & TowerSettings & { hasFees?(): Promise<boolean> }): Promise<ChannelService> {
+  const { chain, suite, accounts, onEvent, hasFees } = options;
   const records = recordsOf(options, "tower");
   const channels = new ServedChannels(options, records);
   await channels.load();
@@ -36,7 +37,8 @@ export async function createTower(options: ChannelPorts & TowerSettings): Promis
   }
 
   async function watch(signed: TowerRequest): Promise<ChannelResponse> {
-    const served = channels.get(signed.channel) ?? (await channels.admit(signed.channel, (record) => findRefusal(record, signed)));
+    const check = async (record: ChannelRecord) => findRefusal(record, signed) ?? ((await hasFees?.()) === false ? "declined" : undefined);
+    const served = channels.get(signed.channel) ?? (await channels.admit(signed.channel, check));
     if (typeof served === "string") return refuse(served);
     const record = served.view.record ?? (await served.view.refresh());
     const refusal = record === undefined ? "notSeen" : findRefusal(record, signed);
@@ -54,7 +56,7 @@ export async function createTower(options: ChannelPorts & TowerSettings): Promis
     const held = record.phase === "closing" ? (await records.read(view.channel)).value : undefined;
     if (held === undefined || !overrules(held.signed, record, await chain.disputeMs())) return false;
     const { type: _, ...input } = held.signed;
-    const [result] = await chain.send([{ name: "channelSubmit", input }]);
+    const [result] = await chain.send([{ name: "channelSubmit", input }], { isUrgent: true });
     if (result === "ok") onEvent?.({ type: "overruled", channel: view.channel, version: input.version, replaced: record.version });
     return false;
   }

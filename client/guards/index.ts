@@ -130,7 +130,7 @@ async function pause(context: GuardsContext, request: NonNullable<Parameters<Gua
   const monitored = open.filter(({ id, monitor }) => monitor === context.account && id.owner !== context.account);
   const found = monitored.length > 0 ? monitored : open;
   const operations = found.map(({ id }) => context.module.operations.pause({ ...id, reason }));
-  return { ...(await context.send(operations, how)), subaccounts: found.map(({ id }) => id.subaccount) };
+  return { ...(await context.send(operations, { urgent: true, ...how })), subaccounts: found.map(({ id }) => id.subaccount) };
 }
 
 async function resume(context: GuardsContext, request: OfGuarded & OperationOptions): Promise<GuardReceipt> {
@@ -169,7 +169,8 @@ function protectionClientOf(
     },
     unprotect: async (how = {}) =>
       context.send([operations.protect({ secondKey: views.NOBODY, safeAccount: views.NOBODY, daily: new Uint8Array() })], how),
-    strike: async ({ owner, ...how } = {}) => context.send([operations.strikeChange({ owner: context.ownerOf(owner) })], how),
+    strike: async ({ owner, ...how } = {}) =>
+      context.send([operations.strikeChange({ owner: context.ownerOf(owner) })], { urgent: true, ...how }),
     async lift(request) {
       checkKeys(request, ["owner", "amount", ...SEND_KEYS], 'lift({ owner, amount: "20000 USD" })');
       const { owner, amount, ...how } = request;

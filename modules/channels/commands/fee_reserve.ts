@@ -1,15 +1,25 @@
-/** CH1: a provider keeps enough of the fee asset to answer in all its channels. */
+/** CH14: a provider and a tower keep enough of the fee asset to answer in all their channels, at the highest prices. */
 
 import type { ChannelChain, ChannelPorts } from "../../../client/channels/ports.ts";
 import { recordsOf } from "../../../client/channels/records.ts";
 import type { Client } from "../../../client/modules/client.ts";
-import { costsIn } from "../../../types/modules/costs.ts";
+import { readFees } from "../../../client/modules/fee_reserve.ts";
 import { channels } from "../api.ts";
 
 /** For each channel. */
 const MOVES = 20;
-/** CH11: of the most expensive move. It counts before revision 1 too, since a channel may outlive the raise. */
-const MOVE_GAS = Math.max(...Object.values(costsIn(channels).gas));
+
+/** What the account has beyond the fees for so many channels. Below 0 if it lacks some. */
+async function spareOf(client: Client, count: number): Promise<bigint> {
+  const [fees, { units, cold }] = await Promise.all([readFees(client), client.balance()]);
+  // CH11: of the most expensive move.
+  const each = Object.keys(channels.operations).map((name) => Number(fees.highestOf(channels, name)));
+  return units + (cold?.units ?? 0n) - BigInt(count * MOVES) * BigInt(Math.max(...each));
+}
+
+/** Whether a tower can pay for one more channel. */
+export const hasTowerFees = async (client: Client, ports: ChannelPorts): Promise<boolean> =>
+  (await spareOf(client, (await recordsOf(ports, "tower").channels()).length + 1)) >= 0n;
 
 /** The chain of `ports`, which does not send a joining that would break into the reserve. */
 export function keepingFees(client: Client, ports: ChannelPorts, assets: readonly [number, number]): ChannelChain {
@@ -21,14 +31,13 @@ export function keepingFees(client: Client, ports: ChannelPorts, assets: readonl
     async send(moves, options) {
       const [move] = moves;
       if (move?.name !== "channelJoin") return chain.send(moves, options);
-      const { feeAsset, feePerTransaction, feePerOperation } = (await client.chain()).genesis.parameters;
+      const { feeAsset } = (await client.chain()).genesis.parameters;
       const count = (await recordsOf(ports, "provider").channels()).length;
       const amount = (assets[0] === feeAsset ? move.input.amount0 : 0n) + (assets[1] === feeAsset ? move.input.amount1 : 0n);
       locking += amount;
-      const needed = locking + BigInt(count * MOVES) * BigInt(feePerTransaction + MOVE_GAS * feePerOperation);
+      const needed = locking;
       try {
-        const { units, cold } = await client.balance();
-        return units + (cold?.units ?? 0n) < needed ? ["too little would be left for fees"] : await chain.send(moves, options);
+        return (await spareOf(client, count)) < needed ? ["too little would be left for fees"] : await chain.send(moves, options);
       } finally {
         locking -= amount;
       }

@@ -16,7 +16,7 @@ import { createEd25519Signer, ed25519PublicKeyOf, verifyEd25519 } from "../../..
 import { useNativeBytes } from "../../../node/machine/native_bytes.ts";
 import { channels } from "../api.ts";
 import { listen } from "../node/listener.ts";
-import { keepingFees } from "./fee_reserve.ts";
+import { hasTowerFees, keepingFees } from "./fee_reserve.ts";
 import { type ChannelPrices, otherAmountOf } from "./prices.ts";
 
 /** Ed25519 by libsodium, for the option `suite` of a channel. */
@@ -105,7 +105,8 @@ export async function startTower(
 ): Promise<RunningService> {
   checkKeys(settings, SHARED_KEYS, "startTower({ client, store })");
   const { ports, accounts } = await prepare(settings);
-  return run(await createTower({ ...ports, accounts, channelsMax: settings.channelsMax, onEvent: settings.onEvent }), settings);
+  const { client, channelsMax, onEvent } = settings;
+  return run(await createTower({ ...ports, accounts, channelsMax, onEvent, hasFees: () => hasTowerFees(client, ports) }), settings);
 }
 
 async function prepare({ client, store, accounts, channelsMax = 1 }: ServiceSettings) {

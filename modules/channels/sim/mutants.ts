@@ -153,4 +153,14 @@ export const MUTANTS: readonly Mutant[] = [
     replace: ".filter(({ view }) => view.isDue)",
     what: "A client that keeps asking keeps its provider from overruling an old state.",
   },
+  {
+    class: "channels",
+    test: "modules/channels/test/rules.test.ts",
+    file: "modules/channels/state/closing.ts",
+    name: "urgent-after-period",
+    rule: "CH12",
+    find: " && disputeTimeOf(tables.clock) < record.endsAtMs;",
+    replace: ";",
+    what: "One channel can send states at the floors for ever.",
+  },
 ];

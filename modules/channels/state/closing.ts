@@ -1,6 +1,7 @@
 /** CH5: the challenge period, and the states that are sent within it. */
 
 import { isSignedBy, type SignedFields, stateHashOf, stateSigningBytes, takesFirmState, ZEROS } from "../../../crypto/channel_state.ts";
+import type { Urgency } from "../../../ledger/modules/interface.ts";
 import type { ChannelInput, ChannelRecord } from "../../../types/channels/channels.ts";
 import { disputeTimeOf } from "../../../types/modules/dispute_time.ts";
 import { type Context, isParty, totalsOf } from "./context.ts";
@@ -22,20 +23,20 @@ export function close(context: Context, { channel }: ChannelInput<"channelClose"
   return "ok";
 }
 
-export function submit(context: Context, input: ChannelInput<"channelSubmit">) {
+/** The state and its channel, if the chain takes it now. It only reads. */
+export function findFirm(context: Context, input: ChannelInput<"channelSubmit">) {
   if (input.version % 2 !== 0) return "badVersion";
-  return challenge(context, { ...input, expiryMs: 0, net: ZEROS });
+  return findChallenge(context, { ...input, expiryMs: 0, net: ZEROS });
 }
 
-export function submitQuote(context: Context, input: ChannelInput<"channelSubmitQuote">) {
+export function findQuote(context: Context, input: ChannelInput<"channelSubmitQuote">) {
   if (input.version % 2 !== 1) return "badVersion";
   if (context.block.timeMs >= input.expiryMs) return "quoteExpired";
-  return challenge(context, { ...input, hash: stateHashOf({ net: input.net, salt: ZEROS }), isFinal: false });
+  return findChallenge(context, { ...input, hash: stateHashOf({ net: input.net, salt: ZEROS }), isFinal: false });
 }
 
-function challenge(context: Context, submitted: Submitted) {
-  const { tables, emit, sender } = context;
-  const { channel, version, hash, isFinal, net } = submitted;
+function findChallenge(context: Context, submitted: Submitted) {
+  const [{ tables }, { channel, version }] = [context, submitted];
   const record = tables.records.get({ channel });
   if (record === undefined) return "channelNotFound";
   if (record.phase === "offered") return "notJoined";
@@ -44,7 +45,26 @@ function challenge(context: Context, submitted: Submitted) {
   const isInTime = version % 2 === 0 ? takesFirmState(record, nowMs) : nowMs < record.endsAtMs;
   if (record.phase === "settled" || !(isOpen || isInTime)) return "periodOver";
   if (version <= record.version) return "staleVersion";
-  if (!isSignedByBoth(context, record, submitted)) return "badStateSignature";
+  return isSignedByBoth(context, record, submitted) ? { record, submitted } : "badStateSignature";
+}
+
+type Found = ReturnType<typeof findFirm | typeof findQuote>;
+
+/** CH12: whether the channel's period runs. Otherwise no firm state has a deadline. */
+export function isPeriodRunning({ tables }: Context, channel: number): boolean {
+  const record = tables.records.get({ channel });
+  return record?.phase === "closing" && disputeTimeOf(tables.clock) < record.endsAtMs;
+}
+
+/** CH12: a higher version displaces a lower one, so a cheater's old states cannot keep the newest out. */
+export const urgencyOf = (found: Found): Urgency | undefined =>
+  typeof found === "string" ? undefined : { key: String(found.submitted.channel), rank: found.submitted.version };
+
+export function challenge(context: Context, found: Found) {
+  if (typeof found === "string") return found;
+  const [{ tables, emit, sender }, { record, submitted }] = [context, found];
+  const { channel, version, hash, isFinal, net } = submitted;
+  const [nowMs, isOpen] = [disputeTimeOf(tables.clock), record.phase === "open"];
   const endsAtMs = isFinal ? nowMs : isOpen ? nowMs + record.periodMs : record.endsAtMs;
   tables.records.put({ channel }, { ...record, phase: "closing", endsAtMs, version, hash, isFinal, net });
   if (isOpen) {

@@ -1,10 +1,10 @@
 /** The handlers of channels. */
 
-import { decoded, implement } from "../../../ledger/modules/interface.ts";
+import { decoded, decodedUrgency, implement } from "../../../ledger/modules/interface.ts";
 import { type ChannelRecord, PAGE_CHANNELS_MAX } from "../../../types/channels/channels.ts";
 import { advanceDisputeTime, disputeTimeOf } from "../../../types/modules/dispute_time.ts";
 import { channels } from "../api.ts";
-import { close, submit, submitQuote } from "./closing.ts";
+import { challenge, close, findFirm, findQuote, isPeriodRunning, urgencyOf } from "./closing.ts";
 import { totalsOf } from "./context.ts";
 import { fundsOf } from "./funds.ts";
 import { deposit, join, open } from "./opening.ts";
@@ -12,7 +12,15 @@ import { collect, settle } from "./payout.ts";
 
 export const state = implement(channels, (context) => {
   const { tables, parameters } = context;
+  // CH12. CH13: parties send each of these alone.
+  const urgent = {
+    channelSubmit: decodedUrgency(context, "channelSubmit", (input) =>
+      isPeriodRunning(context, input.channel) ? urgencyOf(findFirm(context, input)) : undefined,
+    ),
+    channelSubmitQuote: decodedUrgency(context, "channelSubmitQuote", (input) => urgencyOf(findQuote(context, input))),
+  };
   return {
+    urgent: context.changes.urgentDeadlines ? urgent : {},
     beginBlock: ({ timeMs }) => advanceDisputeTime(tables.clock, timeMs),
     funds: fundsOf(context),
     operations: {
@@ -20,8 +28,8 @@ export const state = implement(channels, (context) => {
       channelJoin: decoded(context, "channelJoin", (input) => join(context, input)),
       channelDeposit: decoded(context, "channelDeposit", (input) => deposit(context, input)),
       channelClose: decoded(context, "channelClose", (input) => close(context, input)),
-      channelSubmit: decoded(context, "channelSubmit", (input) => submit(context, input)),
-      channelSubmitQuote: decoded(context, "channelSubmitQuote", (input) => submitQuote(context, input)),
+      channelSubmit: decoded(context, "channelSubmit", (input) => challenge(context, findFirm(context, input))),
+      channelSubmitQuote: decoded(context, "channelSubmitQuote", (input) => challenge(context, findQuote(context, input))),
       channelSettle: decoded(context, "channelSettle", (input) => settle(context, input)),
       channelCollect: decoded(context, "channelCollect", (input) => collect(context, input)),
     },

@@ -1,17 +1,22 @@
 /** The chain's rules of channels, on the real ledger. */
 
 import t from "tap";
+import { advance } from "../../../client/channels/dispute.ts";
+import { createTower } from "../../../client/channels/tower.ts";
 import { closeAccount, openAccount } from "../../../client/operations.ts";
 import { decodeNet, encodeNet, stateHashOf, stateSigningBytes, ZEROS } from "../../../crypto/channel_state.ts";
 import { openModuleChain } from "../../../ledger/modules/test_chain.ts";
 import { NATIVE_ROUTINES } from "../../../test/support/native_routines.ts";
+import { urgentClaimsOf } from "../../../test/support/urgent_claims.ts";
 import { toHex } from "../../../types/bytes.ts";
+import { towerRequest } from "../../../types/channels/messages.ts";
 import { slotsOf } from "../../oracles/sim/slots.ts";
 import { state as revisionState } from "../../revision/state/index.ts";
 import { postedOf } from "../../settlement/sim/follower.ts";
 import { channels } from "../api.ts";
+import { hasTowerFees, keepingFees } from "../commands/fee_reserve.ts";
 import { nativeSuite as suite } from "../commands/services.ts";
-import { FUNDS, openLedger, RECORD_DEPOSIT, recordOf, TERMS } from "../sim/ledger_chain.ts";
+import { chainAs, FUNDS, openLedger, RECORD_DEPOSIT, recordOf, TERMS } from "../sim/ledger_chain.ts";
 import { state } from "../state/index.ts";
 
 const SEEDS = [1, 2].map((byte) => new Uint8Array(32).fill(byte));
@@ -166,4 +171,68 @@ t.test("CH11: a false state counts its signatures, so a transaction of many pays
   t.equal(chain.send("client", new Array(10).fill(slots).flat()), "badStateSignature");
   const work = chain.ledger.query("work").transactions[0];
   t.ok(work > 10 * 2 * 64 && work < 10 * 4 * channels.costs.gas.channelSubmit, `${work} work is under half of the allowance`);
+});
+
+t.test("CH12: from revision 1 a state is urgent if it would win within the period, and ranks by its version", async (t) => {
+  const revision = { state: revisionState, parameters: { recordDeposit: 0n, recordsMax: 0 } };
+  for (const isRevised of [true, false]) {
+    const modules = [...(isRevised ? [revision] : []), { state, parameters: { deposit: 1n, periodMsMin: 1 } }];
+    const chain = openModuleChain(modules, NATIVE_ROUTINES);
+    const terms = { provider: chain.account("provider"), clientKey, providerKey, asset0: 1, asset1: 1, periodMs: 1_000 };
+    chain.as("client").channelOpen({ ...terms, amount0: 1n, amount1: 1n });
+    chain.as("provider").channelJoin({ ...ONE, amount0: 1n, amount1: 1n });
+    const signed = (version, expiryMs = 0) => {
+      const fields = { ...ONE, version, hash: stateHashOf({ net: ZEROS, salt: ZEROS }), isFinal: false, expiryMs, net: ZEROS };
+      const [clientSignature, providerSignature] = SEEDS.map((seed) =>
+        suite.signerOf(seed)(stateSigningBytes(chain.ledger.chainId, fields)),
+      );
+      return { ...fields, clientSignature, providerSignature };
+    };
+    const rankOf = (name, input) => {
+      const slots = slotsOf(channels, input.version % 2 === 0 ? "channelSubmit" : "channelSubmitQuote", input);
+      return urgentClaimsOf(chain.ledger, chain.account(name), slots)?.[0].rank;
+    };
+    const ranks = [rankOf("client", signed(2)), rankOf("client", signed(1, 2 ** 50)), rankOf("tower", signed(1, 2 ** 50))];
+    chain.send("client", slotsOf(channels, "channelSubmit", signed(2)));
+    ranks.push(...[signed(2), signed(6), { ...signed(6), version: 8 }, signed(3, 1)].map((input) => rankOf("tower", input)));
+    chain.advance(1_000);
+    ranks.push(rankOf("tower", signed(6)));
+    t.same(
+      ranks.map((rank) => rank ?? 0),
+      isRevised ? [0, 1, 0, 0, 6, 0, 0, 0] : new Array(8).fill(0),
+    );
+  }
+});
+
+t.test("CH14: a provider and a tower keep the fees of 20 moves for each channel, at the highest prices", async (t) => {
+  const dimensions = (value) => ({ transaction: value, gas: value, sealed: 0, blob: 0 });
+  const quote = { floors: dimensions(1), prices: dimensions(1), targets: dimensions(9), weights: [] };
+  const genesis = { parameters: { feeAsset: 1, feePerTransaction: 1, feePerOperation: 1 } };
+  const ports = { store: { keys: async (prefix) => [`${prefix}1`] }, chain: { chainId: ZEROS, account: ZEROS, send: async () => ["ok"] } };
+  const clientWith = (units) => ({ chain: async () => ({ genesis }), read: async () => quote, balance: async () => ({ units }) });
+  const each = 20n * 1_024n * 65n;
+  const join = (units) =>
+    keepingFees(clientWith(units), ports, [1, 2]).send([{ name: "channelJoin", input: { amount0: 5n, amount1: 9n } }]);
+  t.same([await join(each + 5n), await join(each + 4n)], [["ok"], ["too little would be left for fees"]]);
+  t.same([await hasTowerFees(clientWith(2n * each), ports), await hasTowerFees(clientWith(2n * each - 1n), ports)], [true, false]);
+});
+
+t.test("CH13, CH14: an answer goes alone and as urgent, and a tower without fees takes no channel", async (t) => {
+  const { chain, client, firm } = setUp();
+  const [content, sent, port] = [stateOf(0n, 9n), [], chainAs(chain, "provider")];
+  const newest = { ...firm(4, content, { isFinal: true }), ...content };
+  const send = (moves, options) => {
+    sent.push([moves.map(({ name }) => name).join(), options?.isUrgent]);
+    return port.send(moves);
+  };
+  const ports = { chain: { ...port, send }, suite, clock: { nowMs: () => chain.timeMs }, store: { keys: async () => [] } };
+  const tower = await createTower({ ...ports, hasFees: async () => false });
+  t.same(await tower.handle(towerRequest.write({ type: "watch", ...newest })), { type: "refused", reason: "declined" });
+  client.channelSubmit(firm(2, stateOf(0n, 1n)));
+  const view = { channel: 1, look: async () => recordOf(chain, 1) };
+  for (let round = 0; round < 2; round++) await advance(ports, view, async () => ({ firm: newest }));
+  t.same(sent, [
+    ["channelSubmit", true],
+    ["channelSettle,channelCollect", undefined],
+  ]);
 });

@@ -103,7 +103,7 @@ t.test("channels on a validator", { skip: OWN_RUNTIME !== "node" && "real proces
     t.same(textsOf((await own.close(channel, { store: empty }).finally(() => empty.close())).client), ["0 ETH", "5000 USD"]);
   });
 
-  t.test("CH1: a provider does not lock the money that it needs for the fees of disputes", async (t) => {
+  t.test("CH14: a provider does not lock the money that it needs for the fees of disputes", async (t) => {
     const [client, errors] = [clientOf(5), []];
     const deposit = { asset: "USD", units: (await client.balance()).units - 1n };
     const poor = await startProvider({ client, store, assets: ["USD"], deposit, onEvent: ({ message }) => errors.push(message) });

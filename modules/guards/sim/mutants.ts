@@ -252,4 +252,14 @@ export const MUTANTS: readonly Mutant[] = [
     replace: "",
     what: "A key that a failed operation named stays pinned until the node restarts.",
   },
+  {
+    class: "guards",
+    test: "modules/guards/test/keys_and_patterns.test.ts",
+    file: "modules/guards/state/pauses.ts",
+    name: "every-pause-is-urgent",
+    rule: "X123",
+    find: "> 500 * parameters.pauseSeconds",
+    replace: "> 1_000 * parameters.pauseSeconds",
+    what: "A subaccount can be paused at the floors in every block.",
+  },
 ];

@@ -1,5 +1,6 @@
 /** X68, X123: how a pause begins and ends, and who sets a subaccount's limits. The markets keep its end, and enforce it. */
 
+import type { Urgency } from "../../../ledger/modules/interface.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import { endTrigger } from "../../margin/state/service.ts";
 import { ORDER_END_WORK } from "../../markets/state/service.ts";
@@ -32,15 +33,27 @@ export function setLimits(context: GuardsContext, { owner, subaccount, ...limits
   return "ok";
 }
 
-export function pause(context: GuardsContext, { owner, subaccount, reason }: Input<"pause">): Outcome {
+export function pause(context: GuardsContext, input: Input<"pause">): Outcome {
+  const found = findPausable(context, input);
+  if (typeof found === "string") return found;
+  startPause(context, found.slot, { why: found.why, asset: 0, loss: 0, limit: 0, reason: input.reason });
+  return "ok";
+}
+
+/** X123: a renewal is urgent only in the second half of a pause, or one subaccount could fill every block at the floors. */
+export function pauseUrgencyOf(context: GuardsContext, input: Input<"pause">): Urgency | undefined {
+  const [{ markets, block, parameters }, found] = [context, findPausable(context, input)];
+  if (typeof found === "string" || markets.pausedTillMsOf(found.slot) - block.timeMs > 500 * parameters.pauseSeconds) return undefined;
+  return { key: `pause ${found.slot}` };
+}
+
+function findPausable(context: GuardsContext, { owner, subaccount }: Input<"pause">) {
   const { markets, tables, sender } = context;
   const slot = markets.subaccountOf(owner, subaccount);
   if (slot === 0) return "subaccountNotFound";
   const allowed = { owner, secondKey: protectionOf(context, owner)?.secondKey, monitor: tables.limits.get({ slot })?.monitor };
   const why = (["owner", "secondKey", "monitor"] as const).find((role) => allowed[role] === sender.id);
-  if (why === undefined) return "mayNotPause";
-  startPause(context, slot, { why, asset: 0, loss: 0, limit: 0, reason });
-  return "ok";
+  return why === undefined ? "mayNotPause" : { slot, why };
 }
 
 export function resume(context: GuardsContext, { owner, subaccount }: Input<"resume">): Outcome {

@@ -71,14 +71,19 @@ function removeEnded(context: GuardsContext, owner: AccountId): Outcome {
   return "ok";
 }
 
-/** The owner can take its own change back, too. */
 export function strikeChange(context: GuardsContext, { owner }: Input<"strikeChange">): Outcome {
-  const { tables, sender, block, emit } = context;
-  if (sender.id !== owner && sender.id !== protectionOf(context, owner)?.secondKey) return "notSecondKey";
-  if ((tables.changes.get({ owner })?.atMs ?? 0) <= block.timeMs) return "noChange";
+  const error = findStrikeError(context, owner);
+  if (error !== undefined) return error;
   setChange(context, owner, undefined);
-  emit.changeStruck({ owner });
+  context.emit.changeStruck({ owner });
   return "ok";
+}
+
+/** The owner can take its own change back, too. */
+export function findStrikeError(context: GuardsContext, owner: AccountId): Outcome | undefined {
+  const { tables, sender, block } = context;
+  if (sender.id !== owner && sender.id !== protectionOf(context, owner)?.secondKey) return "notSecondKey";
+  return (tables.changes.get({ owner })?.atMs ?? 0) <= block.timeMs ? "noChange" : undefined;
 }
 
 export function lift(context: GuardsContext, { owner, asset, grains }: Input<"lift">): Outcome {

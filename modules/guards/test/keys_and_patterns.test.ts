@@ -1,11 +1,13 @@
 /** A stolen owner's key, wash trading and front-running, on a real ledger. Dave is alice's second key, and erin her safe account. */
 
 import t from "tap";
+import { urgentClaimsOf } from "../../../test/support/urgent_claims.ts";
 import { DAY_MS, encodeDailyLimits } from "../../../types/guards/limits.ts";
 import { balanceOf } from "../../margin/sim/invariants.ts";
 import { BTC, COIN, DOLLAR, idOf, op, order, SPOT, slotsOf, USD } from "../../margin/test/margin_world.ts";
 import { options } from "../../options/api.ts";
 import { state as optionsState } from "../../options/state/index.ts";
+import { state as revisionState } from "../../revision/state/index.ts";
 import { about, eventsOf, GuardsWorld, protecting } from "./guards_world.ts";
 
 const NOBODY = "0".repeat(64);
@@ -172,4 +174,18 @@ t.test("X125: the third front-run of a day demands sealed takers, and a maker in
   t.strictSame(world.run([...tried.map((each) => ["alice", each]), ["bob", tried[0]]]).codes, ["sealedOnly", "ok", "ok"]);
   world.run([], DAY_MS + 1_000);
   t.equal(world.status("alice").sealedTillMs, 0);
+});
+
+t.test("X69, X123: from revision 1 a strike and a pause are urgent from those who may send them, while they have an effect", async (t) => {
+  const world = protectedWorld({ later: [{ state: revisionState, parameters: { recordDeposit: 0n, recordsMax: 0 } }] });
+  const old = protectedWorld();
+  for (const each of [world, old]) each.must(["alice", protecting(9_000)]);
+  const isUrgent = (name, slots, { ledger } = world) => urgentClaimsOf(ledger, idOf(name), slots) !== undefined;
+  for (const slots of [about("strikeChange", "alice"), about("pause", "alice")]) {
+    t.same([isUrgent("dave", slots), isUrgent("bob", slots), isUrgent("dave", slots, old)], [true, false, false]);
+    world.must(["dave", slots]);
+    t.notOk(isUrgent("dave", slots));
+  }
+  world.run([], 450_000);
+  t.ok(isUrgent("dave", about("pause", "alice")), "a renewal in the second half of the pause");
 });
