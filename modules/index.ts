@@ -28,7 +28,7 @@ import { settlement } from "./settlement/api.ts";
 import { shards } from "./shards/api.ts";
 import { statements } from "./statements/api.ts";
 import { symbols } from "./symbols/api.ts";
-import { validity } from "./validity/api.ts";
+import { validity, validityV1 } from "./validity/api.ts";
 import { venue } from "./venue/api.ts";
 
 export type ModuleEntry = NodeModuleEntry & CommandsEntry & SimulatorModuleEntry & TestnetModuleEntry;
@@ -199,6 +199,7 @@ export const MODULES: readonly ModuleEntry[] = [
     testnet: () => import("./rollups/sim/testnet/index.ts"),
     commands: () => import("./rollups/commands/index.ts"),
   },
+  { api: validityV1, state: () => import("./validity/state/version_1/state.ts"), sim: () => import("./validity/sim/version_1.ts") },
   {
     api: validity,
     state: () => import("./validity/state/index.ts"),

@@ -200,7 +200,7 @@ export async function* startModules(
   const ahead = new Map<string, Promise<ModuleRun>>();
   const starts = plans.flatMap((plan) => {
     if (plan === flood) return [];
-    const module = modules.find(({ name }) => name === plan.name);
+    const module = modules.findLast(({ name }) => name === plan.name);
     const context = { ...chain, earlier, isLight: plan.isLight, accounts: accounts.slice(from, from + plan.accounts) };
     const start = (): Promise<ModuleRun> => module?.start?.(plan.settings, context) ?? startAcross(module, plan, context);
     from += plan.accounts;

@@ -4,8 +4,10 @@ import { tagOf, unmaskBalance, viewKeyOf } from "../../crypto/validity/accounts.
 import type { SheetScope } from "../../crypto/validity/sheets.ts";
 import type { AccountId, ChainId } from "../../types/ids.ts";
 import type { TableApi } from "../../types/modules/declaration.ts";
+import { modulesRoute } from "../../types/rpc/module_routes.ts";
 import { viewKeySigningBytes } from "../../types/validity/batch.ts";
-import type { AccountRecord, validity as api, RollupRecord } from "../../types/validity/validity.ts";
+import { LATEST_VERSION, type Version } from "../../types/validity/shapes.ts";
+import { type AccountRecord, validity as api, type RollupRecord, validityV1 } from "../../types/validity/validity.ts";
 import { type Asset, asInput } from "../modules/assets.ts";
 import type { Client } from "../modules/client.ts";
 import { ClientError, inputError, orThrow, show } from "../modules/errors.ts";
@@ -16,6 +18,7 @@ import { formatUnits, parseUnits } from "../units.ts";
 export interface Context {
   readonly client: Client;
   readonly session: Session;
+  /** Of the latest version. `rawOf` gives that of the chain's. */
   readonly raw: ModuleClient<typeof api>;
 }
 
@@ -31,6 +34,8 @@ export interface Rollup extends Omit<RollupRecord, "asset"> {
   readonly chainId: ChainId;
   readonly rollup: number;
   readonly asset: Asset;
+  /** Of the module, when the rollup was read. */
+  readonly version: Version;
 }
 
 export interface OwnAccount {
@@ -49,39 +54,64 @@ export const READ = { what: "The private rollup cannot be read" } as const;
 export const refusal = (reason: string, advice: string): ClientError =>
   new ClientError(`${advice} (${reason})`, { type: "notSent", reason, advice });
 
-export async function statusOf({ raw }: Context, options: ReadOptions = {}) {
-  const { value, height } = orThrow(await raw.status({}, options), READ);
-  if (value === undefined) throw refusal("moduleInactive", "The chain has no private rollups.");
-  return { ...value, height };
+const firstVersions = new WeakMap<Client, Context["raw"]>();
+
+/** ZK19: the module's client for a version. That of version 1 lacks what version 2 has added. */
+export function rawOf({ client, raw }: Context, { version }: { readonly version: Version }): Context["raw"] {
+  if (version !== 1) return raw;
+  const first = firstVersions.get(client) ?? (client.use(validityV1).validity as unknown as Context["raw"]);
+  firstVersions.set(client, first);
+  return first;
 }
+
+/** One node's word. A lie only makes calls fail, since each proof covers its declaration (CL14). */
+export function versionOf({ client }: Context, options: ReadOptions): Promise<Version> {
+  return client.read(async (_, call) => {
+    const answer = await call(modulesRoute, {}, { signal: options.signal });
+    // A node without modules: the next read says so.
+    if (!answer.ok) return answer.failure.type === "refused" && answer.failure.code === "notFound" ? { ok: true, value: 1 } : answer;
+    return { ok: true, value: answer.value.modules.find(({ id }) => id === api.id)?.version === 1 ? 1 : LATEST_VERSION };
+  }, options);
+}
+
+export async function statusOf(context: Context, options: ReadOptions = {}) {
+  const version = await versionOf(context, options);
+  const { value, height } = orThrow(await rawOf(context, { version }).status({}, options), READ);
+  if (value === undefined) throw refusal("moduleInactive", "The chain has no private rollups.");
+  return { ...value, version, height };
+}
+
+export const retiredRefusal = ({ version }: Pick<Rollup, "version">): ClientError =>
+  refusal("rollupRetired", (version === 1 ? validityV1 : api).errors.rollupRetired.advice);
 
 export async function findRollup(context: Context, { asset: name, rollup: number, signal }: RollupChoice): Promise<Rollup> {
   if (number !== undefined && !(Number.isInteger(number) && number > 0 && number < 2 ** 32))
     throw inputError(`A rollup's number is a whole number from 1, not ${show(number)}.`);
   const asset = name === undefined ? undefined : await context.client.asset(name);
   const rollup = number ?? (await onlyRollup(context, asset, signal));
-  const { value } = await proveLatest(context.raw.rollups, { rollup }, signal);
+  const version = await versionOf(context, { signal });
+  const { value } = await proveLatest(rawOf(context, { version }).rollups, { rollup }, signal);
   if (value === undefined) throw inputError(`There is no private rollup ${rollup}. See: sealstone private show`);
   const own = await context.client.asset(value.asset);
   if (asset !== undefined && asset.asset !== own.asset) throw inputError(`Rollup ${rollup} carries ${own.symbol}, not ${asset.symbol}.`);
-  return { ...value, chainId: (await context.client.chain()).chainId, rollup, asset: own };
+  return { ...value, chainId: (await context.client.chain()).chainId, rollup, asset: own, version };
 }
 
-export async function findId({ raw }: Context, { rollup }: Rollup, owner: AccountId, signal: AbortSignal | undefined) {
-  return (await proveLatest(raw.owners, { rollup, owner }, signal)).value?.id;
+export async function findId(context: Context, rollup: Rollup, owner: AccountId, signal: AbortSignal | undefined) {
+  return (await proveLatest(rawOf(context, rollup).owners, { rollup: rollup.rollup, owner }, signal)).value?.id;
 }
 
 /** Throws unless the signer has an account in the rollup. */
 export async function findOwn(context: Context, rollup: Rollup, signal: AbortSignal | undefined): Promise<OwnAccount> {
   const id = await findId(context, rollup, signerOf(context).id, signal);
-  const found = id === undefined ? undefined : await proveLatest(context.raw.accounts, { rollup: rollup.rollup, id }, signal);
+  const found = id === undefined ? undefined : await proveLatest(rawOf(context, rollup).accounts, { rollup: rollup.rollup, id }, signal);
   if (id === undefined || found?.value === undefined)
     throw inputError(`You have no account in rollup ${rollup.rollup}. A deposit opens one: sealstone private deposit`);
   const { value: record, height } = found;
   const key = await deriveKey(context, rollup, record.keyNonce);
   if (record.salt !== 0n && tagOf(key) !== record.tag)
     throw inputError("The account's view key does not come from this signer. Its signatures must be deterministic, as in RFC 8032.");
-  const scope = { chainId: rollup.chainId, rollup: rollup.rollup, shape: rollup.shape, id };
+  const scope = { chainId: rollup.chainId, rollup: rollup.rollup, shape: rollup.shape, version: rollup.version, id };
   return { rollup, scope, record, key, units: unmaskBalance(key, record) + record.waiting, height };
 }
 

@@ -4,7 +4,8 @@
 import "../codecs.ts";
 
 import type { AccountId } from "../../types/ids.ts";
-import { SHAPE_NAMES, SHAPES, type ShapeName } from "../../types/validity/shapes.ts";
+import { unrelatedPaymentsOf } from "../../types/validity/groups.ts";
+import { SHAPE_NAMES, SHAPES, type ShapeName, type Version } from "../../types/validity/shapes.ts";
 import { ADMISSION_NONCE, validity as api } from "../../types/validity/validity.ts";
 import type { ClientExtension } from "../modules/client.ts";
 import { checkKeys, inputError, show } from "../modules/errors.ts";
@@ -19,9 +20,11 @@ import {
   findRollup,
   type Rollup,
   type RollupChoice,
+  rawOf,
   signerOf,
   statusOf,
   unitsOf,
+  versionOf,
 } from "./context.ts";
 import { createOperator, type Operator } from "./operator.ts";
 import type { OperatorChoice } from "./operator_link.ts";
@@ -46,8 +49,14 @@ export interface PrivateRollup {
   readonly operator: AccountId;
   readonly url: string;
   readonly shape: ShapeName;
+  /** Of the module. Version 1 hides less. */
+  readonly version: Version;
+  /** A payee hides among so many consecutive ids. It is 1 in version 1. */
+  readonly groupSize: number;
   /** The most in one proof. */
   readonly transfersMax: number;
+  /** The most in one proof if no two share a payer or a payee's group. */
+  readonly unrelatedMax: number;
   readonly isRetired: boolean;
   /** What all its accounts own. */
   readonly escrow: string;
@@ -71,7 +80,7 @@ export interface PrivateClient {
     readonly operator?: string | undefined;
     readonly shape?: ShapeName | undefined;
   }): Promise<Governed>;
-  /** For the venue: ends a rollup's deposits and batches for good. Its owners exit. */
+  /** For the venue: ends a rollup's deposits and payments for good. Its owners withdraw or exit; in version 1 they can only exit. */
   retire(choice: RollupChoice): Promise<Governed>;
   /** For the rollup's operator: reserves an id for an account, which needs that once 32,768 ids are used (ZK14). */
   admit(request: RollupChoice & { readonly account: string }): Promise<Receipt>;
@@ -88,7 +97,7 @@ export interface PrivateClient {
   /** Proven, and without the operator. */
   balance(choice?: RollupChoice): Promise<PrivateBalance>;
   /** Leaves without the operator. The first call starts the delay, and one after it takes all money out. `wait` does both. That
-   *  publishes the view key, and so all past balances. */
+   *  publishes the last balance, and with `showsKey` all past ones. */
   exit(request?: RollupChoice & { readonly wait?: boolean | undefined }): Promise<PrivateExit>;
 }
 
@@ -106,15 +115,15 @@ export const privateTransfers: ClientExtension<"private", PrivateClient> = {
       create: (terms) => create(context, terms),
       async retire(choice) {
         checkKeys(choice, CHOICE_KEYS, "retire({ rollup: 1 })");
-        const { rollup } = await findRollup(context, choice);
-        return govern(client, context.raw.operations.retire({ rollup }), { signal: choice.signal });
+        const found = await findRollup(context, choice);
+        return govern(client, rawOf(context, found).operations.retire({ rollup: found.rollup }), { signal: choice.signal });
       },
       admit: (request) => admit(context, request),
       async operate(request) {
         checkKeys(request, [...CHOICE_KEYS, "store"], "operate({ rollup: 1, store: new Map() })");
         const rollup = await findRollup(context, request);
         if (rollup.operator !== signerOf(context).id) throw inputError(`The operator of rollup ${rollup.rollup} is ${rollup.operator}.`);
-        if (rollup.isRetired) throw inputError(`The venue has retired rollup ${rollup.rollup}.`);
+        if (rollup.isRetired && rollup.version === 1) throw inputError(`The venue has retired rollup ${rollup.rollup}.`);
         return createOperator(context, rollup, request.store);
       },
       deposit: (request) => deposit(context, request),
@@ -122,7 +131,7 @@ export const privateTransfers: ClientExtension<"private", PrivateClient> = {
         const isList = typeof request === "object" && request !== null && "transfers" in request;
         checkKeys(request, isList ? [...OPERATOR_KEYS, "waitMs", "transfers"] : [...PAYMENT_KEYS, "to"], 'pay({ to, amount: "5" })');
         const transfers = "transfers" in request ? request.transfers : [{ to: request.to, amount: request.amount }];
-        return send(request, (rollup) => transfersOf(context, rollup, transfers, request.signal));
+        return send(request, (rollup) => transfersOf(context, rollup, transfers, request.signal, request.operatorUrl));
       },
       async withdraw(request) {
         checkKeys(request, PAYMENT_KEYS, 'withdraw({ amount: "5", asset: "USD" })');
@@ -160,28 +169,34 @@ async function create(context: Context, terms: Parameters<PrivateClient["create"
   const { shape = "full", operator = signerOf(context).id } = terms;
   if (!SHAPE_NAMES.includes(shape)) throw inputError(`The shape is "full" or "small", not ${show(shape)}.`);
   const { asset } = await context.client.asset(terms.asset);
-  return govern(context.client, context.raw.operations.create({ asset, operator: idOf(operator, "operator"), shape }), {});
+  const raw = rawOf(context, { version: await versionOf(context, {}) });
+  return govern(context.client, raw.operations.create({ asset, operator: idOf(operator, "operator"), shape }), {});
 }
 
 async function admit(context: Context, request: Parameters<PrivateClient["admit"]>[0]): Promise<Receipt> {
   checkKeys(request, [...CHOICE_KEYS, "account"], "admit({ rollup: 1, account })");
   const tag = idOf(request.account, "account");
-  const { rollup, operator } = await findRollup(context, request);
+  const { rollup, operator, version } = await findRollup(context, request);
   if (operator !== signerOf(context).id) throw inputError(`The operator of rollup ${rollup} is ${operator}.`);
   // At revision 0 the same operation would open the operator's own account. Nodes quote `work` from revision 1 on.
   const { signal } = request;
   const { work } = await context.client.read((rpc) => rpc.fees({ signal }), { signal });
   if (work === undefined) throw inputError("This chain has revision 0, where every account can open without being admitted.");
-  return context.client.send([context.raw.operations.open({ rollup, tag, keyNonce: ADMISSION_NONCE })], { signal });
+  return context.client.send([rawOf(context, { version }).operations.open({ rollup, tag, keyNonce: ADMISSION_NONCE })], { signal });
 }
 
 async function listRollups(context: Context, options: ReadOptions | undefined): Promise<readonly PrivateRollup[]> {
-  const { rollups } = await statusOf(context, options);
+  const { rollups, version } = await statusOf(context, options);
   return Promise.all(
     rollups.map(async ({ rollup, operator, url, shape, isRetired, batches, ...record }) => {
       const asset = await context.client.asset(record.asset);
       const sizes = { transfersMax: SHAPES[shape].places * SHAPES[shape].transfers, accounts: record.lastId, batches };
-      return { rollup, symbol: asset.symbol, operator, url, shape, isRetired, escrow: amountOf(asset, record.escrow), ...sizes };
+      const groups = {
+        version,
+        groupSize: version === 1 ? 1 : SHAPES[shape].groupSize,
+        unrelatedMax: unrelatedPaymentsOf({ shape, version }),
+      };
+      return { rollup, symbol: asset.symbol, operator, url, shape, isRetired, escrow: amountOf(asset, record.escrow), ...sizes, ...groups };
     }),
   );
 }

@@ -3,25 +3,18 @@
 
 import { buildBatch } from "../../crypto/validity/batch_builder.ts";
 import type { CircuitValues } from "../../crypto/validity/circuit.ts";
-import { createBoundedMap } from "../../types/collections/bounded_map.ts";
 import { encodeBatch } from "../../types/validity/batch.ts";
-import {
-  OPERATOR_PATH,
-  type OperatorRequest,
-  type OperatorResponse,
-  REQUEST_BYTES_MAX,
-  requestSchema,
-  responseSchema,
-} from "../../types/validity/operator.ts";
-import { type AccountRecord, validity as api } from "../../types/validity/validity.ts";
+import { OPERATOR_PATH, type OperatorResponse, REQUEST_BYTES_MAX, requestSchema, responseSchema } from "../../types/validity/operator.ts";
+import { proofIntervalOf } from "../../types/validity/validity.ts";
 import { pause } from "../events.ts";
 import { readBody } from "../http.ts";
-import { ClientError, orThrow } from "../modules/errors.ts";
-import type { ReadOptions } from "../modules/interface.ts";
-import { type Context, READ, type Rollup, refusal, statusOf } from "./context.ts";
-import { isOpen, type OperatorStore, parseJson, SheetBook } from "./sheet_book.ts";
+import { ClientError } from "../modules/errors.ts";
+import { type Context, type Rollup, rawOf, retiredRefusal, statusOf } from "./context.ts";
+import { createServing, readAccount, refused, type Service } from "./serving.ts";
+import { type OperatorStore, parseJson, SheetBook } from "./sheet_book.ts";
 
-/** What an operator reports while it runs. `dropped`: the sheets of these accounts have expired, or pay somebody who is leaving. */
+/** What an operator reports while it runs. `dropped`: the sheets of these accounts have expired, pay somebody who is leaving, or no longer
+ *  fit after an upgrade or a retirement. */
 export type OperatorEvent =
   | { readonly type: "proving"; readonly batch: number; readonly accounts: number; readonly sheets: number; readonly transfers: number }
   | { readonly type: "settled"; readonly batch: number; readonly transfers: number; readonly proveMs: number; readonly height: number }
@@ -42,49 +35,40 @@ export interface OperatorRun {
 export interface Operator {
   readonly rollup: number;
   readonly shape: Rollup["shape"];
+  /** Of the module. `run` follows an upgrade. */
+  readonly version: Rollup["version"];
   /** Responds to a wallet. Give it to an HTTP server. */
   fetch(request: Request): Promise<Response>;
   /** Tells wallets, through the chain, where that server is. */
   setUrl(url: string): Promise<void>;
-  /** Settles batches until the signal aborts. It outlasts failures of nodes, and rejects if the prover fails or the rollup is retired. */
+  /** Settles batches until the signal aborts. It outlasts failures of nodes, and rejects if the prover fails, or if a rollup of
+   *  version 1 is retired. */
   run(options: OperatorRun): Promise<void>;
 }
 
-interface Service extends Context {
-  readonly rollup: Rollup;
-  readonly book: SheetBook;
-  /** Whether an account was open a moment ago. */
-  readonly payees: ReturnType<typeof createBoundedMap<number, { readonly atMs: number; readonly isOpen: Promise<boolean> }>>;
-}
-
-const [REQUESTS_MAX, PAYEES_MAX, PAYEE_AGE_MS_MAX] = [512, 4_096, 2_000];
 const [IDLE_MS, RETRY_MS, GATHER_MS] = [50, 1_000, 1_000];
-/** Browsers may ask from any page, since the key authenticates each request. */
+/** An idle operator looks so often for an upgrade or a retirement. */
+const FOLLOW_MS = 2_000;
+/** Browsers may ask from any page, since each request authenticates itself. */
 const HEADERS = { "access-control-allow-origin": "*", "access-control-allow-headers": "content-type", "cache-control": "no-store" };
 
 export function createOperator(context: Context, rollup: Rollup, store: OperatorStore): Operator {
-  const service: Service = { ...context, rollup, book: new SheetBook(rollup, store), payees: createBoundedMap(PAYEES_MAX) };
-  let running = 0;
+  const book = new SheetBook(rollup, store);
+  const service: Service = { ...context, book };
+  const serve = createServing(service);
 
   async function respond(request: Request): Promise<OperatorResponse> {
     const bytes = await readBody(request, REQUEST_BYTES_MAX).catch(() => undefined);
     const asked = bytes && requestSchema.read(parseJson(new TextDecoder().decode(bytes)));
-    if (asked?.rollup !== rollup.rollup) return { result: "badRequest", sheets: [] };
-    if (running >= REQUESTS_MAX) return { result: "busy", sheets: [] };
-    running++;
-    try {
-      return await serve(service, asked);
-    } catch (error) {
-      if (!(error instanceof ClientError)) throw error;
-      return { result: "busy", sheets: [] };
-    } finally {
-      running--;
-    }
+    return asked?.rollup === rollup.rollup ? serve(asked) : refused("badRequest");
   }
 
   return {
     rollup: rollup.rollup,
     shape: rollup.shape,
+    get version() {
+      return book.scope.version;
+    },
     async fetch(request) {
       if (request.method === "OPTIONS") return new Response(null, { status: 204, headers: HEADERS });
       if (request.method !== "POST" || !new URL(request.url).pathname.endsWith(OPERATOR_PATH))
@@ -92,45 +76,29 @@ export function createOperator(context: Context, rollup: Rollup, store: Operator
       return Response.json(responseSchema.write(await respond(request)), { headers: HEADERS });
     },
     async setUrl(url) {
-      if (url !== rollup.url) await context.client.send([context.raw.operations.setUrl({ rollup: rollup.rollup, url })]);
+      if (url !== rollup.url) await context.client.send([rawOf(context, book.scope).operations.setUrl({ rollup: rollup.rollup, url })]);
     },
     run: (options) => run(service, options),
   };
 }
 
-async function readAccount({ raw, rollup }: Service, id: number, options?: ReadOptions): Promise<AccountRecord | undefined> {
-  return orThrow(await raw.accounts.get({ rollup: rollup.rollup, id }, options), READ).value;
-}
-
-async function serve(service: Service, { id, key, payees, sheet }: OperatorRequest): Promise<OperatorResponse> {
-  const { book } = service;
-  // The wallet's node may be ahead of ours by the block that has opened the account.
-  const record = (await readAccount(service, id)) ?? (await pause(RETRY_MS, undefined).then(() => readAccount(service, id)));
-  if (record === undefined || !book.register(id, record, key)) return { result: "wrongKey", sheets: [] };
-  const responseOf = (result: OperatorResponse["result"]): OperatorResponse => ({ result, sheets: book.sheetsOf(id) });
-  if (record.isExiting) return responseOf("exiting");
-  const named = new Set([...payees, ...(sheet?.transfers.map(({ payee }) => payee) ?? [])]);
-  if ((await Promise.all([...named].map((payee) => canBePaid(service, payee)))).includes(false)) return responseOf("payeeUnknown");
-  if (!book.has(id)) return responseOf("exiting");
-  return responseOf(sheet === undefined ? "ok" : book.accept(id, record, sheet, Date.now()));
-}
-
-function canBePaid(service: Service, id: number): Promise<boolean> | boolean {
-  if (!service.book.has(id)) return false;
-  const known = service.payees.get(id);
-  if (known !== undefined && Date.now() < known.atMs + PAYEE_AGE_MS_MAX) return known.isOpen;
-  const read = { atMs: Date.now(), isOpen: readAccount(service, id).then(isOpen) };
-  service.payees.set(id, read);
-  return read.isOpen;
-}
-
 async function run(service: Service, options: OperatorRun): Promise<void> {
-  const { signal, gatherMs = GATHER_MS, onEvent } = options;
-  let proveMs = 0;
+  const [{ book }, { signal, gatherMs = GATHER_MS, onEvent }] = [service, options];
+  let [proveMs, followAtMs] = [0, 0];
   while (!signal.aborted) {
     try {
-      if (Date.now() < service.book.waitingSinceMs + gatherMs) await pause(IDLE_MS, signal);
-      else proveMs = await settleNext(service, options, proveMs);
+      const isDue = Date.now() >= book.waitingSinceMs + gatherMs;
+      if (!isDue && Date.now() < followAtMs) {
+        await pause(IDLE_MS, signal);
+        continue;
+      }
+      const next = await followChain(service, options);
+      followAtMs = Date.now() + FOLLOW_MS;
+      if (!isDue && book.uncommitted.length === 0) continue;
+      // Sheets that arrive meanwhile still join this batch. A retired rollup's wait can be long, and can shrink.
+      const waitMs = next.dueAtMs - proveMs - Date.now();
+      await pause(Math.max(0, Math.min(waitMs, FOLLOW_MS)), signal);
+      if (waitMs <= FOLLOW_MS) proveMs = (await settleNext(service, options, next)) ?? proveMs;
     } catch (error) {
       if (signal.aborted) return;
       if (!(error instanceof ClientError) || error.reason === "rollupRetired") throw error;
@@ -140,29 +108,38 @@ async function run(service: Service, options: OperatorRun): Promise<void> {
   }
 }
 
-/** Returns how long the last proof took. */
-async function settleNext(service: Service, { prover, signal, onEvent }: OperatorRun, lastProveMs: number): Promise<number> {
-  const { client, raw, book, rollup } = service;
-  const { rollups, proofEveryMs, height: minHeight } = await statusOf(service, { signal });
-  const record = rollups.find((each) => each.rollup === rollup.rollup);
-  if (record?.isRetired !== false) throw refusal("rollupRetired", api.errors.rollupRetired.advice);
-  const [batch, dueAtMs] = [record.batches + 1, record.triedAtMs + proofEveryMs + IDLE_MS];
-  // Sheets that arrive meanwhile still join this batch.
-  await pause(Math.max(0, dueAtMs - lastProveMs - Date.now()), signal);
+type NextBatch = Awaited<ReturnType<typeof followChain>>;
+
+/** Tells the book of an upgrade or a retirement, and returns the terms of the next batch. */
+async function followChain(service: Service, { signal, onEvent }: OperatorRun) {
+  const { book } = service;
+  const { rollups, proofEveryMs, version, height: minHeight } = await statusOf(service, { signal });
+  const record = rollups.find(({ rollup }) => rollup === book.scope.rollup);
+  if (record === undefined || (record.isRetired && version === 1)) throw retiredRefusal({ version });
+  const dropped = book.follow({ version, isRetired: record.isRetired });
+  if (dropped.length > 0) onEvent?.({ type: "dropped", accounts: dropped });
+  const dueAtMs = record.triedAtMs + proofIntervalOf(proofEveryMs, record, () => rollups) + IDLE_MS;
+  return { batch: record.batches + 1, lastId: record.lastId, dueAtMs, proofEveryMs, minHeight };
+}
+
+/** Returns how long the proof took, or undefined if there was nothing to prove. */
+async function settleNext(service: Service, { prover, signal, onEvent }: OperatorRun, next: NextBatch): Promise<number | undefined> {
+  const [{ client, book }, { batch, lastId, dueAtMs, proofEveryMs, minHeight }] = [service, next];
+  const { scope } = book;
   // At that height a newer account would look as if it had exited.
-  const ids = book.choose().filter((id) => id <= record.lastId);
+  const ids = book.choose().filter((id) => id <= lastId);
   const records = await Promise.all(ids.map(async (id) => [id, await readAccount(service, id, { minHeight, signal })] as const));
   const { members, dropped } = book.take(new Map(records), Date.now());
   if (dropped.length > 0) onEvent?.({ type: "dropped", accounts: dropped });
-  const sheets = members.flatMap(({ sheet }) => sheet ?? []);
-  if (sheets.length === 0) return lastProveMs;
+  const [sheets, uncommitted] = [members.flatMap(({ sheet }) => sheet ?? []), new Set(book.uncommitted)];
+  if (sheets.length === 0 && !members.some(({ id }) => uncommitted.has(id))) return undefined;
   const transfers = sheets.reduce((sum, sheet) => sum + sheet.transfers.length, 0);
   onEvent?.({ type: "proving", batch, accounts: members.length, sheets: sheets.length, transfers });
   const startedAtMs = Date.now();
-  const { places, inputs, secrets } = buildBatch(rollup, members);
+  const { places, inputs, secrets } = buildBatch(scope, members);
   const proof = await prover.prove({ inputs, secrets });
   const proveMs = Date.now() - startedAtMs;
-  const operation = raw.operations.settle({ rollup: rollup.rollup, number: batch, batch: encodeBatch({ places, proof }) });
+  const operation = rawOf(service, scope).operations.settle({ rollup: scope.rollup, number: batch, batch: encodeBatch({ places, proof }) });
   await pause(Math.max(0, dueAtMs - Date.now()), signal);
   const send = () => client.send([operation], { sealed: false, signal });
   const { height } = await send().catch(async (error: unknown) => {

@@ -1,8 +1,9 @@
 /** ZK11: a wallet's request to the operator. It believes no sheet that it has not signed itself. */
 
+import { requestSigningBytes } from "../../crypto/validity/requests.ts";
 import { type HashedSheet, hashedSheetOf, isSignedBy, isWellFormed, splitSheets } from "../../crypto/validity/sheets.ts";
-import { asciiBytes } from "../../types/bytes.ts";
-import { hexOfElement } from "../../types/validity/elements.ts";
+import { asciiBytes, toHex } from "../../types/bytes.ts";
+import { hexOfElement, ZERO_HEX } from "../../types/validity/elements.ts";
 import {
   OPERATOR_PATH,
   type OperatorRequest,
@@ -10,8 +11,9 @@ import {
   requestSchema,
   responseSchema,
 } from "../../types/validity/operator.ts";
+import { pause } from "../events.ts";
 import { request } from "../http.ts";
-import { type Context, type OwnAccount, type RollupChoice, refusal } from "./context.ts";
+import { type Context, type OwnAccount, type RollupChoice, randomBytes, refusal, sign } from "./context.ts";
 
 /** Which rollup a call means, and where its operator is. */
 export interface OperatorChoice extends RollupChoice {
@@ -23,9 +25,15 @@ export interface OperatorView {
   readonly result: OperatorResponse["result"];
   readonly settled: readonly HashedSheet[];
   readonly pending: readonly HashedSheet[];
+  /** Of the `owners` that were asked for. They are the operator's word. */
+  readonly ids: readonly number[];
 }
 
 const REQUEST_DEADLINE_MS = 15_000;
+const [ATTEMPTS_MAX, RETRY_MS] = [4, 500];
+
+/** The last challenge of each rollup's operator. */
+const challenges = new WeakMap<Context["session"], Map<number, string>>();
 
 /** Whether a view key may travel to this address. */
 export function isSafeUrl(text: string): boolean {
@@ -35,23 +43,47 @@ export function isSafeUrl(text: string): boolean {
 
 /** Throws ClientError "operatorUnreachable". */
 export async function askOperator(
-  { session }: Context,
-  { rollup, scope, key, record }: OwnAccount,
-  { payees = [], sheet, operatorUrl, signal }: OperatorChoice & Partial<Pick<OperatorRequest, "payees" | "sheet">>,
+  context: Context,
+  own: OwnAccount,
+  { payees = [], sheet, owners, operatorUrl, signal }: OperatorChoice & Partial<Pick<OperatorRequest, "payees" | "sheet" | "owners">>,
 ): Promise<OperatorView> {
+  const { rollup, scope, key, record } = own;
   const unreachable = (why: string) =>
     refusal("operatorUnreachable", `The operator of rollup ${rollup.rollup} ${why}. To leave without it: sealstone private exit`);
   const base = operatorUrl ?? rollup.url;
   if (!isSafeUrl(base)) throw unreachable(base === "" ? "has named no address yet" : "needs an https address, or one on this machine");
-  const json = requestSchema.write({ rollup: scope.rollup, id: scope.id, key: hexOfElement(key), payees, ...(sheet && { sheet }) });
-  const body = { contentType: "application/json", bytes: asciiBytes(JSON.stringify(json)) };
   const url = `${base.replace(/\/+$/, "")}${OPERATOR_PATH}`;
-  const answer = await request(session.options.fetch ?? fetch, { url, body, deadlineMs: REQUEST_DEADLINE_MS, signal });
-  const response = answer.ok ? responseSchema.read(answer.value.json) : undefined;
-  if (response === undefined) throw unreachable(answer.ok ? "sent no valid response" : "does not respond");
+  async function post(asked: OperatorRequest): Promise<OperatorResponse> {
+    const body = { contentType: "application/json", bytes: asciiBytes(JSON.stringify(requestSchema.write(asked))) };
+    const answer = await request(context.session.options.fetch ?? fetch, { url, body, deadlineMs: REQUEST_DEADLINE_MS, signal });
+    const response = answer.ok ? responseSchema.read(answer.value.json) : undefined;
+    if (response === undefined) throw unreachable(answer.ok ? "sent no valid response" : "does not respond");
+    return response;
+  }
+  const asked = { rollup: scope.rollup, id: scope.id, key: hexOfElement(key), payees, ...(sheet && { sheet }), ...(owners && { owners }) };
+  const response = await (scope.version === 1 ? post(asked) : postSigned(context, own, { asked, post, signal }));
   const sheets = response.sheets.filter((each) => isWellFormed(scope, each)).map((each) => hashedSheetOf(scope, each));
   // The links from the proven state vouch for the settled ones.
   const { settled, pending } = splitSheets(sheets, record.lastSheet);
   if (!pending.every((each) => isSignedBy(record.owner, scope, each))) throw unreachable("shows a sheet that you have not signed");
-  return { result: response.result, settled, pending };
+  return { result: response.result, settled, pending, ids: response.ids ?? [] };
+}
+
+interface Sending {
+  readonly asked: OperatorRequest;
+  post(asked: OperatorRequest): Promise<OperatorResponse>;
+  readonly signal: AbortSignal | undefined;
+}
+
+/** ZK23: signs anew if the operator has another challenge. ZK24: and if it finds no account, since its node may be behind ours. */
+async function postSigned(context: Context, { scope }: OwnAccount, { asked, post, signal }: Sending): Promise<OperatorResponse> {
+  const known = challenges.get(context.session) ?? new Map<number, string>();
+  challenges.set(context.session, known);
+  for (let attempt = 1; ; attempt++) {
+    const unsigned = { ...asked, challenge: known.get(scope.rollup) ?? ZERO_HEX, nonce: toHex(randomBytes(32)) };
+    const response = await post({ ...unsigned, signature: await sign(context, requestSigningBytes(scope.chainId, unsigned)) });
+    if (response.challenge !== undefined) known.set(scope.rollup, response.challenge);
+    if (attempt === ATTEMPTS_MAX || !["staleChallenge", "wrongKey"].includes(response.result)) return response;
+    if (response.result === "wrongKey") await pause(RETRY_MS, signal);
+  }
 }

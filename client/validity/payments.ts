@@ -2,17 +2,16 @@
  *  call never pays twice. */
 
 import type { Transfer } from "../../crypto/validity/accounts.ts";
-import { fitsShape, type HashedSheet, hashedSheetOf, spendingOf } from "../../crypto/validity/sheets.ts";
+import { fitsBatch, type HashedSheet, hashedSheetOf, spendingOf } from "../../crypto/validity/sheets.ts";
 import { toHex } from "../../types/bytes.ts";
 import { SIGNATURE_BYTES, sheetSigningBytes } from "../../types/validity/batch.ts";
 import { EXPIRY_MARGIN_MS, PAYMENTS_MAX, PENDING_MAX, REFUSALS, type Sheet } from "../../types/validity/operator.ts";
-import { SHAPES } from "../../types/validity/shapes.ts";
-import { validity as api } from "../../types/validity/validity.ts";
 import { pause } from "../events.ts";
 import { describeUnits } from "../modules/assets.ts";
 import { ClientError, orThrow } from "../modules/errors.ts";
-import { type Context, findOwn, type OwnAccount, READ, type Rollup, randomBytes, refusal, sign } from "./context.ts";
+import { type Context, findOwn, type OwnAccount, READ, type Rollup, randomBytes, rawOf, refusal, retiredRefusal, sign } from "./context.ts";
 import { askOperator, type OperatorChoice, type OperatorView } from "./operator_link.ts";
+import { openPayout, type WithdrawalMark, wasKept } from "./payouts.ts";
 
 /** Transfers or a withdrawal that the operator has taken. It is plain JSON, and shows no amount. */
 export interface PrivatePayment {
@@ -24,11 +23,14 @@ export interface PrivatePayment {
   readonly previous: string;
   /** It cannot be settled from this time on. */
   readonly expiresAtMs: number;
+  /** Of a withdrawal. */
+  readonly mark?: WithdrawalMark | undefined;
 }
 
-/** settled, and void (it never will be): proven by the chain. pending: the operator says that it waits. unknown: the operator does not show it, and
- *  it may have been settled or still be until it expires. */
-export type PaymentOutcome = "settled" | "void" | "pending" | "unknown";
+/** settled, and void (it never will be): proven by the chain. kept: a withdrawal is settled, but your account in the asset could not take
+ *  it, so it is back in your private balance. pending: the operator says that it waits. unknown: the operator does not show it, and it may
+ *  have been settled or still be until it expires. */
+export type PaymentOutcome = "settled" | "void" | "kept" | "pending" | "unknown";
 
 export interface Addition {
   readonly transfers: readonly Transfer[];
@@ -40,15 +42,17 @@ const ATTEMPTS_MAX = 8;
 const POLL_MS = 500;
 
 export async function submit(context: Context, rollup: Rollup, addition: Addition, choice: OperatorChoice): Promise<PrivatePayment> {
-  if (rollup.isRetired) throw refusal("rollupRetired", api.errors.rollupRetired.advice);
+  if (rollup.isRetired && (rollup.version === 1 || addition.transfers.length > 0)) throw retiredRefusal(rollup);
   const id = toHex(randomBytes(32));
   const payees = [...new Set(addition.transfers.map(({ payee }) => payee))];
   const signed: HashedSheet[] = [];
+  const marks = new Map<string, WithdrawalMark>();
   const lastExpiry = (): number => Math.max(...signed.map(({ expiresAtMs }) => expiresAtMs));
   // Whichever attempt the operator shows, it holds all of them. Only a sheet that conflicts with the last one rules them all out.
-  const paymentOf = ({ link }: HashedSheet): PrivatePayment => {
+  const paymentOf = (sheet: HashedSheet): PrivatePayment => {
     const { previous } = signed.at(-1) as HashedSheet;
-    return { rollup: rollup.rollup, id, link, previous, expiresAtMs: lastExpiry() };
+    const mark = addition.withdrawal > 0n ? marks.get(sheet.previous) : undefined;
+    return { rollup: rollup.rollup, id, link: sheet.link, previous, expiresAtMs: lastExpiry(), ...(mark && { mark }) };
   };
   try {
     while (signed.length < ATTEMPTS_MAX) {
@@ -61,6 +65,9 @@ export async function submit(context: Context, rollup: Rollup, addition: Additio
       // The chain takes one successor of a sheet. So the new sheet, or one that it builds on, must conflict with every earlier attempt.
       const predecessors = [...view.settled, ...view.pending, draft].map(({ previous }) => previous);
       if (!signed.every(({ previous }) => predecessors.includes(previous))) break;
+      if (addition.withdrawal > 0n && signed.length === 0) await openPayout(context, rollup, choice.signal);
+      const earlier = view.pending.filter(({ previous, withdrawal }) => previous !== draft.previous && withdrawal > 0n);
+      marks.set(draft.previous, { afterHeight: own.height, index: earlier.length });
       const hashed = hashedSheetOf(own.scope, draft);
       const sheet = { ...hashed, signature: await sign(context, sheetSigningBytes(own.scope, hashed)) };
       signed.push(sheet);
@@ -81,9 +88,11 @@ export async function outcomeOf(
   payment: PrivatePayment,
   choice: OperatorChoice,
 ): Promise<PaymentOutcome> {
-  const clock = Date.now() < payment.expiresAtMs ? undefined : orThrow(await context.raw.clock.prove({}, { signal: choice.signal }), READ);
-  const own = await findOwn(context, rollup, choice.signal);
-  if (own.record.lastSheet === payment.link) return "settled";
+  const [{ signal }, { mark }] = [choice, payment];
+  const clock = Date.now() < payment.expiresAtMs ? undefined : orThrow(await rawOf(context, rollup).clock.prove({}, { signal }), READ);
+  const own = await findOwn(context, rollup, signal);
+  const onceSettled = async (): Promise<PaymentOutcome> => (mark && (await wasKept(context, own, mark, signal)) ? "kept" : "settled");
+  if (own.record.lastSheet === payment.link) return onceSettled();
   const hasExpired = clock?.value !== undefined && clock.value.timeMs >= payment.expiresAtMs && own.height >= clock.height;
   if (hasExpired && own.record.lastSheet === payment.previous) return "void";
   const { settled = [], pending = [] } = await askOperator(context, own, choice).catch((error: unknown): Partial<OperatorView> => {
@@ -91,7 +100,7 @@ export async function outcomeOf(
     throw error;
   });
   const hasIt = ({ payments }: Sheet): boolean => payments.includes(payment.id);
-  if (settled.some(hasIt)) return "settled";
+  if (settled.some(hasIt)) return onceSettled();
   if (settled.some(({ previous }) => previous === payment.previous)) return "void";
   return pending.some(hasIt) ? "pending" : "unknown";
 }
@@ -107,6 +116,8 @@ export async function awaitSettled(context: Context, rollup: Rollup, payment: Pr
       throw error;
     });
     if (outcome === "settled") return;
+    if (outcome === "kept")
+      throw refusal("withdrawalKept", "Your account in the asset could not take the money, so it stays in the rollup. Withdraw again.");
     if (outcome === "void") throw refusal("sheetVoid", "Its sheet has expired or was replaced, so nothing was paid. Pay again.");
   }
   const why = outcome === "pending" ? "It still waits at the operator." : "The operator no longer shows it.";
@@ -131,7 +142,7 @@ function draftOf(
   const [last, nowMs, signature] = [pending.at(-1), Date.now(), new Uint8Array(SIGNATURE_BYTES)];
   if (last !== undefined && added.mayExtend && last.payments.length < PAYMENTS_MAX && last.expiresAtMs > nowMs + 2 * EXPIRY_MARGIN_MS) {
     const longer = { transfers: [...last.transfers, ...transfers], withdrawal: last.withdrawal + withdrawal };
-    if (fitsShape(SHAPES[own.scope.shape], own.scope.id, longer.transfers))
+    if (fitsBatch(own.scope, own.scope.id, longer.transfers))
       return { ...longer, previous: last.previous, expiresAtMs: last.expiresAtMs, payments: [...last.payments, id], signature };
   }
   if (pending.length >= PENDING_MAX) throw refusal("queueFull", REFUSALS.queueFull);

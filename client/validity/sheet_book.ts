@@ -3,6 +3,7 @@
 import { tagOf, unmaskBalance } from "../../crypto/validity/accounts.ts";
 import type { Member } from "../../crypto/validity/batch_builder.ts";
 import {
+  fitsBatch,
   type HashedSheet,
   hashedSheetOf,
   isSignedBy,
@@ -14,11 +15,13 @@ import {
 import type { RollupScope } from "../../crypto/validity/statement.ts";
 import { t } from "../../types/schema/index.ts";
 import { elementOfHex, hexOfElement, isElement, numberOfBytes } from "../../types/validity/elements.ts";
+import { groupsOf, idsOfGroup, placesFor } from "../../types/validity/groups.ts";
 import { EXPIRY_MARGIN_MS, KEPT_MAX, PENDING_MAX, type Refusal, type Sheet, sheetSchema } from "../../types/validity/operator.ts";
 import { SALT_BYTES, SHAPES } from "../../types/validity/shapes.ts";
 import type { AccountRecord } from "../../types/validity/validity.ts";
 import { inputError } from "../modules/errors.ts";
 import { randomBytes } from "./context.ts";
+import { coverOrderOf, drawAccounts } from "./cover.ts";
 
 /** Where an operator keeps view keys and sheets, as a secret text for each account. `set` must be durable when it returns. A Map is one
  *  that forgets. */
@@ -37,14 +40,23 @@ interface Entry {
   sheets: readonly HashedSheet[];
   /** The link of the last sheet that may be in a proof, and so cannot be replaced. */
   frozen: string | undefined;
+  /** ZK19: it is known that the account can exit without its key. */
+  readonly isCommitted?: boolean | undefined;
 }
 
-const storedSchema = t.object({ chainId: t.hash, rollup: t.u32, key: t.hash, lastSheet: t.hash, sheets: t.list(sheetSchema, KEPT_MAX) });
+const storedSchema = t.object({
+  chainId: t.hash,
+  rollup: t.u32,
+  key: t.hash,
+  lastSheet: t.hash,
+  sheets: t.list(sheetSchema, KEPT_MAX),
+  isCommitted: t.optional(t.bool),
+});
 
 export const isOpen = (record: AccountRecord | undefined): record is AccountRecord => record !== undefined && !record.isExiting;
 
 export class SheetBook {
-  readonly #scope: RollupScope;
+  #scope: RollupScope;
   readonly #store: OperatorStore;
   readonly #entries = new Map<number, Entry>();
   /** Since when each account with pending sheets waits, the longest first. */
@@ -59,7 +71,7 @@ export class SheetBook {
       if (stored.chainId !== scope.chainId || stored.rollup !== scope.rollup)
         throw inputError("The operator's store is that of another rollup or chain. Give each its own.");
       const sheets = stored.sheets.map((sheet) => hashedSheetOf(this.#scopeOf(id), sheet));
-      this.#entries.set(id, { key: elementOfHex(stored.key), lastSheet: stored.lastSheet, sheets, frozen: sheets.at(-1)?.link });
+      this.#entries.set(id, { ...stored, key: elementOfHex(stored.key), sheets, frozen: sheets.at(-1)?.link });
       if (this.#pending(id).length > 0) this.#waiting.set(id, 0);
     }
   }
@@ -69,21 +81,44 @@ export class SheetBook {
     return this.#waiting.values().next().value ?? Number.POSITIVE_INFINITY;
   }
 
+  get scope(): RollupScope {
+    return this.#scope;
+  }
+
+  /** ZK19: the accounts that may have no commitment yet. */
+  get uncommitted(): readonly number[] {
+    return this.#scope.version === 1 ? [] : [...this.#entries].flatMap(([id, { isCommitted }]) => (isCommitted === true ? [] : [id]));
+  }
+
+  hasKey = (id: number, keyHex: string): boolean => this.#entries.get(id)?.key === elementOfHex(keyHex);
   has = (id: number): boolean => this.#entries.has(id);
   sheetsOf = (id: number): readonly Sheet[] => this.#entries.get(id)?.sheets ?? [];
+
+  /** Takes what an upgrade or a retirement has changed. Returns the accounts whose waiting sheets this has made impossible. */
+  follow({ version, isRetired }: Pick<RollupScope, "version" | "isRetired">): readonly number[] {
+    this.#scope = { ...this.#scope, version, isRetired };
+    return [...this.#waiting.keys()].filter((id) => {
+      const [entry, pending] = [this.#entries.get(id) as Entry, this.#pending(id)];
+      const at = pending.findIndex((sheet) => !this.#canCarry(id, sheet));
+      if (at >= 0) this.#save(id, { ...entry, sheets: entry.sheets.filter((sheet) => !pending.includes(sheet, at)) });
+      if (at === 0) this.#waiting.delete(id);
+      return at >= 0;
+    });
+  }
 
   /** Returns false unless this is the account's view key. */
   register(id: number, record: AccountRecord, keyHex: string): boolean {
     const key = elementOfHex(keyHex);
     if (!isElement(keyHex) || tagOf(key) !== record.tag) return false;
-    if (this.#entries.get(id)?.key !== key) this.#save(id, { key, lastSheet: record.lastSheet, sheets: [], frozen: undefined });
+    const isCommitted = this.#scope.version !== 1 && record.salt === 0n;
+    if (!this.hasKey(id, keyHex)) this.#save(id, { key, lastSheet: record.lastSheet, sheets: [], frozen: undefined, isCommitted });
     return true;
   }
 
   /** For a registered account. The sheet follows its last one, or replaces that if it keeps all its payments. */
   accept(id: number, record: AccountRecord, given: Sheet, nowMs: number): "ok" | Refusal {
     const [entry, scope] = [this.#entries.get(id) as Entry, this.#scopeOf(id)];
-    if (!isWellFormed(scope, given)) return "badSheet";
+    if (!isWellFormed(scope, given) || !this.#canCarry(id, given)) return "badSheet";
     const sheet = hashedSheetOf(scope, given);
     if (entry.sheets.some(({ link }) => link === sheet.link)) return "ok";
     if (sheet.expiresAtMs <= nowMs + EXPIRY_MARGIN_MS || !isSignedBy(record.owner, scope, sheet)) return "badSheet";
@@ -100,17 +135,20 @@ export class SheetBook {
     return "ok";
   }
 
-  /** The accounts to read for a batch: payers in the order of waiting with their payees, and then idle ones at random. */
+  /** The accounts to read for a batch: payers in the order of waiting with their payees, and then idle ones. ZK20: from version 2 on, a
+   *  payee comes with its group, and nothing depends on which member it is. */
   choose(): readonly number[] {
     const { places } = SHAPES[this.#scope.shape];
-    let chosen = new Set<number>();
-    for (const id of this.#waiting.keys()) {
-      const joined = new Set([...chosen, id, ...(this.#pending(id)[0]?.transfers.map(({ payee }) => payee) ?? [])]);
-      if (joined.size <= places) chosen = joined;
+    const chosen = new Set<number>();
+    const addAllOrNone = (ids: readonly number[]): void => {
+      const added = ids.filter((id) => !chosen.has(id) && this.has(id));
+      if (chosen.size + added.length <= places) for (const id of added) chosen.add(id);
+    };
+    for (const id of this.#waiting.keys()) addAllOrNone(this.#needed(id));
+    for (const ids of this.#cover()) {
+      if (chosen.size === places) break;
+      addAllOrNone(ids);
     }
-    const idle = [...this.#entries.keys()].filter((id) => !chosen.has(id));
-    while (chosen.size < places && idle.length > 0)
-      chosen.add(idle.splice(Number(numberOfBytes(randomBytes(6))) % idle.length, 1)[0] as number);
     return [...chosen];
   }
 
@@ -131,7 +169,8 @@ export class SheetBook {
       if (isDead) dropped.push(id);
       if (isDead || first === undefined) this.#waiting.delete(id);
       if (entry === undefined || account === undefined) continue;
-      const sheet = !isDead && first?.transfers.every(({ payee }) => records.has(payee)) === true ? first : undefined;
+      // ZK20: a payee that is here only because it has signed does not bring its group.
+      const sheet = !isDead && this.#needed(id).every((each) => records.has(each)) ? first : undefined;
       if (sheet !== undefined && this.#pending(id).length === 1) entry.frozen = sheet.link;
       members.push({ id, account, key: entry.key, newSalt: numberOfBytes(randomBytes(SALT_BYTES)) | 1n, sheet });
     }
@@ -142,11 +181,32 @@ export class SheetBook {
   noteSettled(members: readonly Member[], nowMs: number): void {
     for (const { id, sheet } of members) {
       const entry = this.#entries.get(id);
-      if (entry === undefined || sheet === undefined) continue;
-      entry.lastSheet = (sheet as HashedSheet).link;
+      if (entry === undefined) continue;
+      if (sheet !== undefined) entry.lastSheet = (sheet as HashedSheet).link;
+      if (this.#scope.version !== 1 && entry.isCommitted !== true) this.#save(id, { ...entry, isCommitted: true });
+      if (sheet === undefined) continue;
       this.#waiting.delete(id);
       if (this.#pending(id).length > 0) this.#waiting.set(id, nowMs);
     }
+  }
+
+  /** The known accounts that a batch must name to carry this account's next sheet. */
+  #needed(id: number): readonly number[] {
+    return [...placesFor(this.#scope, id, this.#pending(id)[0]?.transfers ?? [])].filter(this.has);
+  }
+
+  /** What fills spare places, in its order. Accounts without a commitment come first (ZK19). */
+  #cover(): Iterable<readonly number[]> {
+    const [shape, ids, [payer = 0]] = [SHAPES[this.#scope.shape], [...this.#entries.keys()], this.#waiting.keys()];
+    if (this.#scope.version === 1) return drawAccounts(ids);
+    const payees = this.#pending(payer)[0]?.transfers.map(({ payee }) => payee) ?? [];
+    const sheet = { key: this.#entries.get(payer)?.key ?? 0n, groups: groupsOf(shape, payees) };
+    return [...groupsOf(shape, this.uncommitted), ...coverOrderOf(groupsOf(shape, ids), sheet)].map((group) => idsOfGroup(shape, group));
+  }
+
+  /** ZK17, ZK20. */
+  #canCarry(id: number, { transfers }: Sheet): boolean {
+    return fitsBatch(this.#scope, id, transfers) && !(this.#scope.isRetired && transfers.length > 0);
   }
 
   #canSettle({ key }: Entry, record: AccountRecord, sheet: HashedSheet, nowMs: number): boolean {

@@ -1,4 +1,4 @@
-/** ZK5, ZK6: tags, masked balances and the hashes of sheets, as the circuit computes them. */
+/** ZK5, ZK6, ZK15: tags, masked balances, commitments and the hashes of sheets, as the circuit computes them. */
 
 import { assert } from "../../types/assert.ts";
 import { toHex } from "../../types/bytes.ts";
@@ -7,7 +7,7 @@ import { elementOfHex, hexOfElement, numberOfBytes, reduce } from "../../types/v
 import type { Shape } from "../../types/validity/shapes.ts";
 import { sha256 } from "../hashes.ts";
 import { hashSheet, maskWith, PURPOSES, plainArithmetic, type TransferOf } from "./circuit.ts";
-import { poseidon } from "./poseidon.ts";
+import { poseidon, poseidonPair } from "./poseidon.ts";
 
 /** `payee` is an account's id in the rollup. */
 export interface Transfer {
@@ -35,6 +35,13 @@ export const maskBalance = (balance: bigint, mask: { readonly key: bigint; reado
 
 export const unmaskBalance = (key: bigint, { value, salt }: { readonly value: string; readonly salt: bigint }): bigint =>
   reduce(elementOfHex(value) - maskWith(field, { key, salt }));
+
+/** ZK15: what an exit shows with the balance. It tells nothing of the key, or of another salt's mask. */
+export const blindingOf = ({ key, salt }: { readonly key: bigint; readonly salt: bigint }): bigint =>
+  poseidonPair(PURPOSES.mask, [key, salt])[1];
+
+export const commitmentOf = ({ balance, blinding }: { readonly balance: bigint; readonly blinding: bigint }): string =>
+  hexOfElement(poseidon(PURPOSES.commitment, [reduce(balance), blinding]));
 
 /** Filled up with transfers of nothing to id 0. */
 export const paddedTransfers = (shape: Shape, transfers: readonly Transfer[]): readonly TransferOf<bigint>[] =>

@@ -4,7 +4,7 @@
 import type { SignedTerms } from "../../types/validity/batch.ts";
 import { SHAPES } from "../../types/validity/shapes.ts";
 import type { AccountRecord } from "../../types/validity/validity.ts";
-import { maskBalance, type SheetSecrets, totalOf, unmaskBalance } from "./accounts.ts";
+import { blindingOf, commitmentOf, maskBalance, type SheetSecrets, totalOf, unmaskBalance } from "./accounts.ts";
 import type { CircuitValues } from "./circuit.ts";
 import { inputsOf, type RollupScope, type StatedPlace, secretsOf } from "./statement.ts";
 
@@ -29,7 +29,8 @@ export function buildBatch(scope: RollupScope, given: readonly Member[]): BuiltB
   const places = members.map(({ id, account, key, newSalt: salt, sheet }): StatedPlace => {
     const spent = sheet === undefined ? 0n : totalOf(sheet.transfers) + sheet.withdrawal;
     const balance = unmaskBalance(key, account) + account.waiting - spent + totalOf(transfers.filter(({ payee }) => payee === id));
-    return { id, account, value: maskBalance(balance, { key, salt }), salt, absorbed: account.waiting, sheet };
+    const commitment = scope.version === 1 ? undefined : commitmentOf({ balance, blinding: blindingOf({ key, salt }) });
+    return { id, account, value: maskBalance(balance, { key, salt }), salt, commitment, absorbed: account.waiting, sheet };
   });
   return { places, inputs: inputsOf(scope, places), secrets: secretsOf(SHAPES[scope.shape], members) };
 }

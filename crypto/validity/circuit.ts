@@ -2,8 +2,16 @@
  *  plain numbers. Any change of `constrain`, also of its order, changes the verification keys (ZK1). */
 
 import { reduce } from "../../types/validity/elements.ts";
-import { AMOUNT_BITS, BALANCE_BITS, ID_BITS, type Shape, TRANSFERS_PER_ELEMENT } from "../../types/validity/shapes.ts";
-import { inverseOf, poseidon } from "./poseidon.ts";
+import {
+  AMOUNT_BITS,
+  BALANCE_BITS,
+  type Circuit,
+  ID_BITS,
+  SHAPES,
+  type Shape,
+  TRANSFERS_PER_ELEMENT,
+} from "../../types/validity/shapes.ts";
+import { inverseOf, poseidon, poseidonPair } from "./poseidon.ts";
 
 /** Operations on elements of the field, of type F. */
 export interface Arithmetic<F> {
@@ -16,6 +24,8 @@ export interface Arithmetic<F> {
   /** 0 if the value is zero, and otherwise 1. */
   isNonzero(value: F): F;
   hash(purpose: bigint, inputs: readonly F[]): F;
+  /** `hash` and a second output, for the same rows. */
+  hashPair(purpose: bigint, inputs: readonly F[]): readonly [F, F];
   requireEqual(left: F, right: F): void;
   /** `bits` is a multiple of 16. */
   requireWidth(value: F, bits: number): void;
@@ -31,29 +41,33 @@ export interface TransferOf<F> {
   readonly amount: F;
 }
 
-/** The public inputs of a place, in their order. */
-export const PLACE_INPUTS = ["id", "tag", "oldValue", "oldSalt", "newValue", "newSalt", "sheet"] as const;
+const PLACE_INPUTS = ["id", "tag", "oldValue", "oldSalt", "newValue", "newSalt", "sheet", "isMasked", "commitment"] as const;
 export type PlaceInputs<F> = Readonly<Record<(typeof PLACE_INPUTS)[number], F>>;
 
-export const PURPOSES = { tag: 1n, mask: 2n, sheet: 3n } as const;
+export const PURPOSES = { tag: 1n, mask: 2n, sheet: 3n, commitment: 4n } as const;
 
-/** The inputs of each place, and last the challenge z. */
-export const inputCountOf = (shape: Shape): number => shape.places * PLACE_INPUTS.length + 1;
+/** The public inputs of a place, in their order. */
+export const placeInputsOf = ({ version }: Circuit): readonly (keyof PlaceInputs<never>)[] =>
+  version === 1 ? PLACE_INPUTS.slice(0, -2) : PLACE_INPUTS;
+
+/** The inputs of each place, from version 2 on whether the rollup is retired, and last the challenge z. */
+export const inputCountOf = (circuit: Circuit): number =>
+  SHAPES[circuit.shape].places * placeInputsOf(circuit).length + (circuit.version === 1 ? 1 : 2);
 /** For each place the view key, the sheet's salt, and each transfer's payee and amount. */
 export const secretCountOf = (shape: Shape): number => shape.places * (2 + 2 * shape.transfers);
 
-export function constrain<F>(field: Arithmetic<F>, shape: Shape, values: CircuitValues<F>): void {
+export function constrain<F>(field: Arithmetic<F>, circuit: Circuit, values: CircuitValues<F>): void {
+  const [shape, names] = [SHAPES[circuit.shape], placeInputsOf(circuit)];
   const [nextInput, nextSecret] = [readerOf(values.inputs), readerOf(values.secrets)];
-  const z = values.inputs[inputCountOf(shape) - 1] as F;
+  const z = values.inputs[inputCountOf(circuit) - 1] as F;
   let [paid, credited] = [field.constant(0n), field.constant(0n)];
   for (let index = 0; index < shape.places; index++) {
-    const place = Object.fromEntries(PLACE_INPUTS.map((name) => [name, nextInput()])) as PlaceInputs<F>;
+    const place = Object.fromEntries(names.map((name) => [name, nextInput()])) as PlaceInputs<F>;
     const [key, salt] = [nextSecret(), nextSecret()];
     const transfers = Array.from({ length: shape.transfers }, () => ({ payee: nextSecret(), amount: nextSecret() }));
     field.requireEqual(field.hash(PURPOSES.tag, [key]), place.tag);
     field.requireEqual(hashSheet(field, salt, transfers), place.sheet);
-    const oldBalance = field.subtract(place.oldValue, maskWith(field, { key, salt: place.oldSalt }));
-    const newBalance = field.subtract(place.newValue, maskWith(field, { key, salt: place.newSalt }));
+    const [oldBalance, newBalance] = (circuit.version === 1 ? maskedBalances : committedBalances)(field, key, place);
     field.requireWidth(newBalance, BALANCE_BITS);
     let credit = field.subtract(newBalance, oldBalance);
     for (const { payee, amount } of transfers) {
@@ -65,6 +79,26 @@ export function constrain<F>(field: Arithmetic<F>, shape: Shape, values: Circuit
     credited = field.add(credited, field.divide(credit, field.subtract(z, place.id)));
   }
   field.requireEqual(paid, credited);
+  if (circuit.version === 1) return;
+  // ZK17: no amount is negative, so `paid` is zero only if all of them are.
+  const isRetired = nextInput();
+  field.requireEqual(field.multiply(isRetired, paid), field.constant(0n));
+}
+
+/** The old and the new balance in version 1. */
+const maskedBalances = <F>(field: Arithmetic<F>, key: F, place: PlaceInputs<F>): readonly [F, F] => [
+  field.subtract(place.oldValue, maskWith(field, { key, salt: place.oldSalt })),
+  field.subtract(place.newValue, maskWith(field, { key, salt: place.newSalt })),
+];
+
+/** ZK15: the same from version 2 on. The chain says whether the old value has a mask, and the new one always has. The second output of
+ *  that mask's hash blinds the commitment that an exit opens. */
+function committedBalances<F>(field: Arithmetic<F>, key: F, place: PlaceInputs<F>): readonly [F, F] {
+  const oldMask = field.multiply(place.isMasked, field.hash(PURPOSES.mask, [key, place.oldSalt]));
+  const [newMask, blinding] = field.hashPair(PURPOSES.mask, [key, place.newSalt]);
+  const newBalance = field.subtract(place.newValue, newMask);
+  field.requireEqual(field.hash(PURPOSES.commitment, [newBalance, blinding]), place.commitment);
+  return [field.subtract(place.oldValue, oldMask), newBalance];
 }
 
 /** ZK5: salt 0 means no mask. */
@@ -95,16 +129,17 @@ export function plainArithmetic(onBroken: () => void): Arithmetic<bigint> {
     },
     isNonzero: (value) => (value === 0n ? 0n : 1n),
     hash: poseidon,
+    hashPair: poseidonPair,
     requireEqual: (left, right) => (left === right ? undefined : onBroken()),
     requireWidth: (value, bits) => (value >> BigInt(bits) === 0n ? undefined : onBroken()),
   };
 }
 
 /** Whether a proof can be made of these values. */
-export function isSatisfied(shape: Shape, values: CircuitValues): boolean {
+export function isSatisfied(circuit: Circuit, values: CircuitValues): boolean {
   let broken = 0;
   const field = plainArithmetic(() => broken++);
-  constrain(field, shape, values);
+  constrain(field, circuit, values);
   return broken === 0;
 }
 

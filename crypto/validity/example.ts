@@ -2,12 +2,12 @@
 
 import type { ChainId } from "../../types/ids.ts";
 import { ZERO_HEX } from "../../types/validity/elements.ts";
-import { SHAPES, type ShapeName } from "../../types/validity/shapes.ts";
+import { type Circuit, SHAPES } from "../../types/validity/shapes.ts";
 import { maskBalance, sheetHashOf, tagOf } from "./accounts.ts";
 import { type BuiltBatch, buildBatch, type Member } from "./batch_builder.ts";
 
-export function exampleOf(name: ShapeName): BuiltBatch {
-  const shape = SHAPES[name];
+export function exampleOf(circuit: Circuit): BuiltBatch {
+  const shape = SHAPES[circuit.shape];
   const members = Array.from({ length: shape.places }, (_, at): Member => {
     const transfers = Array.from({ length: shape.transfers }, (_, index) => ({
       payee: 1 + ((at + 1 + (index % (shape.places - 1))) % shape.places),
@@ -18,5 +18,5 @@ export function exampleOf(name: ShapeName): BuiltBatch {
     const sheet = { ...secrets, hash: sheetHashOf(shape, secrets), expiresAtMs: 0, withdrawal: 3n, signature: new Uint8Array(64) };
     return { id: at + 1, account, key, newSalt: BigInt(3_000 + at), sheet };
   });
-  return buildBatch({ chainId: ZERO_HEX as ChainId, rollup: 1, shape: name }, members);
+  return buildBatch({ ...circuit, chainId: ZERO_HEX as ChainId, rollup: 1, isRetired: false }, members);
 }

@@ -14,12 +14,15 @@ const ROUNDS = 55;
 let constants: { readonly matrix: readonly [Row, Row, Row]; readonly rounds: readonly Row[] } | undefined;
 
 /** `purpose` stands in the capacity element. Each purpose must have inputs of one length, since they are padded with zero. */
-export function poseidon(purpose: bigint, inputs: readonly bigint[]): bigint {
+export const poseidon = (purpose: bigint, inputs: readonly bigint[]): bigint => poseidonPair(purpose, inputs)[0];
+
+/** Both elements of the sponge's rate. The first is `poseidon`, and neither tells anything of the other. */
+export function poseidonPair(purpose: bigint, inputs: readonly bigint[]): readonly [bigint, bigint] {
   let state: Row = [0n, 0n, purpose];
   for (let at = 0; at < inputs.length; at += 2) {
     state = permute([state[0] + (inputs[at] ?? 0n), state[1] + (inputs[at + 1] ?? 0n), state[2]]);
   }
-  return state[0];
+  return [state[0], state[1]];
 }
 
 export const inverseOf = (element: bigint): bigint => invert(reduce(element), MODULUS);

@@ -3,15 +3,14 @@
 import { concatBytes, fromHex } from "../../types/bytes.ts";
 import { type AccountScope, sheetSigningBytes } from "../../types/validity/batch.ts";
 import { numberOfBytes } from "../../types/validity/elements.ts";
+import { placesFor } from "../../types/validity/groups.ts";
 import type { Sheet } from "../../types/validity/operator.ts";
-import { AMOUNT_LIMIT, BALANCE_LIMIT, SHAPES, type Shape, type ShapeName } from "../../types/validity/shapes.ts";
+import { AMOUNT_LIMIT, BALANCE_LIMIT, type Circuit, SHAPES } from "../../types/validity/shapes.ts";
 import { verifyEd25519 } from "../ed25519_noble.ts";
 import { sha256 } from "../hashes.ts";
 import { linkOf, sheetHashOf, type Transfer, totalOf } from "./accounts.ts";
 
-export interface SheetScope extends AccountScope {
-  readonly shape: ShapeName;
-}
+export interface SheetScope extends AccountScope, Circuit {}
 
 export interface HashedSheet extends Sheet {
   readonly salt: bigint;
@@ -25,13 +24,13 @@ export function hashedSheetOf(scope: SheetScope, sheet: Sheet): HashedSheet {
   return { ...sheet, salt, hash, link: linkOf(scope, { ...sheet, hash }) };
 }
 
-/** Whether one batch can hold the transfers of this account, with all their payees. */
-export const fitsShape = (shape: Shape, payer: number, transfers: readonly Transfer[]): boolean =>
-  transfers.length <= shape.transfers && new Set([payer, ...transfers.map(({ payee }) => payee)]).size <= shape.places;
+/** Whether one batch can hold the transfers of this account, with all their payees and, from version 2 on, their groups (ZK20). */
+export const fitsBatch = (circuit: Circuit, payer: number, transfers: readonly Transfer[]): boolean =>
+  transfers.length <= SHAPES[circuit.shape].transfers && placesFor(circuit, payer, transfers).size <= SHAPES[circuit.shape].places;
 
 /** A sheet that is not within the widths can have the hash of another, so check this before trusting its transfers. */
-export const isWellFormed = ({ shape, id }: SheetScope, { transfers, withdrawal }: Sheet): boolean =>
-  fitsShape(SHAPES[shape], id, transfers) &&
+export const isWellFormed = ({ shape }: SheetScope, { transfers, withdrawal }: Sheet): boolean =>
+  transfers.length <= SHAPES[shape].transfers &&
   transfers.every(({ payee, amount }) => payee > 0 && amount < AMOUNT_LIMIT) &&
   withdrawal < BALANCE_LIMIT;
 

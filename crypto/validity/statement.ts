@@ -5,15 +5,16 @@ import { asciiBytes, concatBytes, fromHex } from "../../types/bytes.ts";
 import type { ChainId } from "../../types/ids.ts";
 import type { Place } from "../../types/validity/batch.ts";
 import { bytesOfElement, elementOfHex, numberOfBytes, reduce } from "../../types/validity/elements.ts";
-import { ELEMENT_BYTES, SHAPE_NAMES, SHAPES, type Shape, type ShapeName } from "../../types/validity/shapes.ts";
+import { CIRCUITS, type Circuit, ELEMENT_BYTES, SHAPES, type Shape } from "../../types/validity/shapes.ts";
 import type { AccountRecord } from "../../types/validity/validity.ts";
-import { EMPTY_SHEET, paddedTransfers, type SheetSecrets, sheetHashOf, tagOf } from "./accounts.ts";
-import { type CircuitValues, inputCountOf, PLACE_INPUTS, type PlaceInputs } from "./circuit.ts";
+import { commitmentOf, EMPTY_SHEET, paddedTransfers, type SheetSecrets, sheetHashOf, tagOf } from "./accounts.ts";
+import { type CircuitValues, inputCountOf, type PlaceInputs, PURPOSES, placeInputsOf } from "./circuit.ts";
+import { poseidonPair } from "./poseidon.ts";
 
-export interface RollupScope {
+export interface RollupScope extends Circuit {
   readonly chainId: ChainId;
   readonly rollup: number;
-  readonly shape: ShapeName;
+  readonly isRetired: boolean;
 }
 
 /** A place with its account before the batch. */
@@ -27,21 +28,20 @@ export interface PlaceSecrets {
 }
 
 /** What a verifier needs. */
-export interface Job {
-  readonly shape: ShapeName;
+export interface Job extends Circuit {
   readonly inputs: CircuitValues["inputs"];
   readonly proof: Uint8Array;
 }
 
-const CHALLENGE_TAG = asciiBytes("sls/validity-z/1");
-const unusedPlaces = new Map<ShapeName, PlaceInputs<bigint>>();
+const unusedPlaces = new Map<number, PlaceInputs<bigint>>();
 
-export function inputsOf({ chainId, rollup, shape }: RollupScope, places: readonly StatedPlace[]): readonly bigint[] {
-  const unused = unusedPlaceOf(shape);
+export function inputsOf(scope: RollupScope, places: readonly StatedPlace[]): readonly bigint[] {
+  const [{ chainId, rollup, shape, version }, unused] = [scope, unusedPlaceOf(scope)];
   const all = Array.from({ length: SHAPES[shape].places }, (_, at) => (places[at] === undefined ? unused : inputsAt(places[at], unused)));
-  const inputs = all.flatMap((place) => PLACE_INPUTS.map((name) => place[name]));
+  const retired = version === 1 ? [] : [scope.isRetired ? 1n : 0n];
+  const inputs = [...all.flatMap((place) => placeInputsOf(scope).map((name) => place[name])), ...retired];
   const hashed = [BigInt(rollup), ...inputs].map(bytesOfElement);
-  return [...inputs, reduce(numberOfBytes(sha512(concatBytes([CHALLENGE_TAG, fromHex(chainId), ...hashed]))))];
+  return [...inputs, reduce(numberOfBytes(sha512(concatBytes([asciiBytes(`sls/validity-z/${version}`), fromHex(chainId), ...hashed]))))];
 }
 
 /** In the order of `secretCountOf`. */
@@ -52,29 +52,35 @@ export function secretsOf(shape: Shape, places: readonly PlaceSecrets[]): readon
   }).flat();
 }
 
-export const encodeJob = ({ shape, inputs, proof }: Job): Uint8Array =>
-  concatBytes([Uint8Array.of(SHAPE_NAMES.indexOf(shape)), ...inputs.map(bytesOfElement), proof]);
+export const encodeJob = (job: Job): Uint8Array =>
+  concatBytes([Uint8Array.of(numberOf(job)), ...job.inputs.map(bytesOfElement), job.proof]);
 
-/** Undefined if it names no shape, or is too short for its inputs. */
+/** Undefined if it names no circuit, or is too short for its inputs. */
 export function decodeJob(bytes: Uint8Array): Job | undefined {
-  const shape = SHAPE_NAMES[bytes[0] ?? -1];
-  const count = shape === undefined ? 0 : inputCountOf(SHAPES[shape]);
+  const circuit = CIRCUITS[bytes[0] ?? -1];
+  const count = circuit === undefined ? 0 : inputCountOf(circuit);
   const offsetOf = (index: number): number => 1 + ELEMENT_BYTES * index;
-  if (shape === undefined || bytes.length < offsetOf(count)) return undefined;
+  if (circuit === undefined || bytes.length < offsetOf(count)) return undefined;
   const inputs = Array.from({ length: count }, (_, index) => numberOfBytes(bytes.subarray(offsetOf(index), offsetOf(index + 1))));
-  return { shape, inputs, proof: bytes.subarray(offsetOf(count)) };
+  return { ...circuit, inputs, proof: bytes.subarray(offsetOf(count)) };
 }
 
-function unusedPlaceOf(shape: ShapeName): PlaceInputs<bigint> {
-  const known = unusedPlaces.get(shape);
+const numberOf = ({ shape, version }: Circuit): number => CIRCUITS.findIndex((each) => each.shape === shape && each.version === version);
+
+/** Id, key, salts and balances are 0. */
+function unusedPlaceOf(circuit: Circuit): PlaceInputs<bigint> {
+  const known = unusedPlaces.get(numberOf(circuit));
   if (known !== undefined) return known;
-  const [tag, sheet] = [elementOfHex(tagOf(0n)), elementOfHex(sheetHashOf(SHAPES[shape], EMPTY_SHEET))];
-  const place = { id: 0n, tag, oldValue: 0n, oldSalt: 0n, newValue: 0n, newSalt: 0n, sheet };
-  unusedPlaces.set(shape, place);
+  const [tag, sheet] = [elementOfHex(tagOf(0n)), elementOfHex(sheetHashOf(SHAPES[circuit.shape], EMPTY_SHEET))];
+  const [mask, blinding] = poseidonPair(PURPOSES.mask, [0n, 0n]);
+  const [newValue, commitment] = [circuit.version === 1 ? 0n : mask, elementOfHex(commitmentOf({ balance: 0n, blinding }))];
+  const place = { id: 0n, tag, oldValue: 0n, oldSalt: 0n, newValue, newSalt: 0n, sheet, isMasked: 0n, commitment };
+  unusedPlaces.set(numberOf(circuit), place);
   return place;
 }
 
-function inputsAt({ id, account, value, salt, absorbed, sheet }: StatedPlace, unused: PlaceInputs<bigint>): PlaceInputs<bigint> {
+function inputsAt(place: StatedPlace, unused: PlaceInputs<bigint>): PlaceInputs<bigint> {
+  const { id, account, value, salt, commitment, absorbed, sheet } = place;
   return {
     id: BigInt(id),
     tag: elementOfHex(account.tag),
@@ -83,5 +89,7 @@ function inputsAt({ id, account, value, salt, absorbed, sheet }: StatedPlace, un
     newValue: elementOfHex(value),
     newSalt: salt,
     sheet: sheet === undefined ? unused.sheet : elementOfHex(sheet.hash),
+    isMasked: account.salt === 0n ? 0n : 1n,
+    commitment: commitment === undefined ? 0n : elementOfHex(commitment),
   };
 }

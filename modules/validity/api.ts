@@ -1,3 +1,3 @@
-/** The declaration of the validity module: rollups of private transfers (SPEC.md). */
+/** The declarations of the validity module: rollups of private transfers (SPEC.md). */
 
-export { validity } from "../../types/validity/validity.ts";
+export { validity, validityV1 } from "../../types/validity/validity.ts";

@@ -8,7 +8,7 @@ import { compile } from "../../modules/validity/node/kimchi/compile.ts";
 import { requireLibrary } from "../../modules/validity/node/kimchi/library.ts";
 import { createVerifier } from "../../modules/validity/node/kimchi/verifier.ts";
 import { assert } from "../../types/assert.ts";
-import { SHAPES } from "../../types/validity/shapes.ts";
+import { LATEST_VERSION, SHAPES } from "../../types/validity/shapes.ts";
 
 const shape = process.argv[2] === "small" ? "small" : "full";
 const figures: Record<string, number> = { transfers: SHAPES[shape].places * SHAPES[shape].transfers };
@@ -21,11 +21,12 @@ async function measure<T>(name: string, run: () => T | Promise<T>): Promise<T> {
   return result;
 }
 
-const example = exampleOf(shape);
+const circuit = { shape, version: LATEST_VERSION } as const;
+const example = exampleOf(circuit);
 const verify = await measure("verifierStartMs", createVerifier);
-const { prove } = await measure("compileMs", () => compile(requireLibrary(), SHAPES[shape]));
+const { prove } = await measure("compileMs", () => compile(requireLibrary(), circuit));
 const proof = await measure("proveMs", () => prove(example));
-const job = encodeJob({ shape, inputs: example.inputs, proof });
+const job = encodeJob({ ...circuit, inputs: example.inputs, proof });
 assert(await measure("verifyMs", () => verify(job)), "the proof holds");
 const memoryMb = Math.round(process.resourceUsage().maxRSS / 1_024);
 process.stdout.write(`${JSON.stringify({ ...figures, proofBytes: proof.length, memoryMb }, undefined, 2)}\n`);

@@ -176,7 +176,7 @@ async function runReal(
       const traffic = { modules, modulePlans, receipts: true, load: scripted.load ?? LOAD };
       return runMixedReleases({ ...common, runtime: mixes ? "mixed" : run.runtime, traffic });
     }
-    const loaded = run.modules.find(({ name }) => name === scripted.loadedModule);
+    const loaded = run.modules.findLast(({ name }) => name === scripted.loadedModule);
     const needed = run.modules.filter(({ name }) => loaded?.state?.api.needs.some((api) => api.name === name));
     const modules = loaded && [...needed, { ...loaded, parameters: { ...loaded.parameters, ...scripted.parameters } }];
     const active = modules?.flatMap(({ name, state, parameters = {} }) =>

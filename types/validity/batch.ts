@@ -1,14 +1,14 @@
 /** ZK6: a batch of the validity rollup as bytes, and what a payer signs for a sheet. A batch carries only what is new: the chain takes
  *  the rest of the statement from its state. */
 
-import { concatBytes, fromHex } from "../bytes.ts";
+import { concatBytes, fromHex, toHex } from "../bytes.ts";
 import type { ChainId } from "../ids.ts";
 import type { Fields, Layout, Values } from "../modules/declaration.ts";
 import { createLayout } from "../modules/layout.ts";
 import { t } from "../schema/index.ts";
 import { TAGS } from "../votes/signing.ts";
 import { isElement } from "./elements.ts";
-import { BALANCE_LIMIT, proofBytesOf, SHAPES, type Shape } from "./shapes.ts";
+import { BALANCE_LIMIT, type Circuit, ELEMENT_BYTES, proofBytesOf, SHAPES } from "./shapes.ts";
 
 /** `hash` hides the transfers, and `withdrawal` is public. */
 export const SHEET_TERMS = { hash: t.hash, expiresAtMs: t.u64, withdrawal: t.u128 };
@@ -29,6 +29,8 @@ export interface SignedTerms extends SheetTerms {
 
 /** One account in a batch. */
 export interface Place extends Values<typeof PLACE> {
+  /** ZK15: to the new balance, from version 2 on. */
+  readonly commitment?: string | undefined;
   readonly sheet?: SignedTerms | undefined;
 }
 
@@ -50,20 +52,23 @@ const termsLayout = createLayout("terms", 0, SHEET_TERMS);
 const signedLayout = createLayout("sheet", 0, { rollup: t.u32, id: t.u16, previous: t.hash, ...SHEET_TERMS });
 const viewKeyLayout = createLayout("viewKey", 0, { rollup: t.u32, keyNonce: t.u128 });
 
+/** Without the commitments of version 2. */
 export const BATCH_BYTES_MAX = SHAPES.full.places * (placeLayout.bytes + termsLayout.bytes + SIGNATURE_BYTES) + proofBytesOf(SHAPES.full);
+export const COMMITMENT_BYTES_MAX = SHAPES.full.places * ELEMENT_BYTES;
 
-/** The places, each followed by its sheet if it has one, and then the proof. */
+/** The places, each followed by its commitment and its sheet if it has them, and then the proof. */
 export function encodeBatch({ places, proof }: Batch): Uint8Array {
-  const parts = places.flatMap(({ sheet, ...place }) => {
-    const head = bytesOf(placeLayout, { ...place, hasSheet: sheet !== undefined });
-    return sheet === undefined ? [head] : [head, bytesOf(termsLayout, sheet), sheet.signature];
+  const parts = places.flatMap(({ sheet, commitment = "", ...place }) => {
+    const head = [bytesOf(placeLayout, { ...place, hasSheet: sheet !== undefined }), fromHex(commitment)];
+    return sheet === undefined ? head : [...head, bytesOf(termsLayout, sheet), sheet.signature];
   });
   return concatBytes([...parts, proof]);
 }
 
 /** Undefined unless the bytes are canonical, and the places fit the shape and have strictly rising ids from 1. It checks no signature and
  *  only the length of the proof. */
-export function decodeBatch(shape: Shape, data: Uint8Array): Batch | undefined {
+export function decodeBatch(circuit: Circuit, data: Uint8Array): Batch | undefined {
+  const shape = SHAPES[circuit.shape];
   const end = data.length - proofBytesOf(shape);
   const places: Place[] = [];
   let at = 0;
@@ -72,12 +77,15 @@ export function decodeBatch(shape: Shape, data: Uint8Array): Batch | undefined {
     if (head === undefined) return undefined;
     at += placeLayout.bytes;
     const { hasSheet, ...place } = head;
+    const commitment = circuit.version === 1 ? undefined : toHex(data.subarray(at, at + ELEMENT_BYTES));
+    if (commitment !== undefined && !isElement(commitment)) return undefined;
+    if (commitment !== undefined) at += ELEMENT_BYTES;
     const sheet = hasSheet ? signedTermsAt(data, at) : undefined;
     if (hasSheet && sheet === undefined) return undefined;
     if (hasSheet) at += termsLayout.bytes + SIGNATURE_BYTES;
     if (place.id <= (places.at(-1)?.id ?? 0)) return undefined;
     if (!isElement(place.value) || place.salt === 0n) return undefined;
-    places.push({ ...place, sheet });
+    places.push({ ...place, commitment, sheet });
   }
   return at === end && places.length > 0 ? { places, proof: data.slice(end) } : undefined;
 }

@@ -23,13 +23,19 @@ export const sheetSchema = t.object({
   signature: t.hex(SIGNATURE_BYTES),
 });
 
-/** The view key `key` authenticates it. Without a sheet it registers the key, and asks whether `payees` can be paid. */
+/** Without a sheet it registers the view key `key`, and asks whether `payees` can be paid. In version 1 that key authenticates it. */
 export const requestSchema = t.object({
   rollup: t.u32,
   id: t.u16,
   key: t.hash,
   payees: t.list(t.u16, SHAPES.full.transfers),
   sheet: t.optional(sheetSchema),
+  /** ZK22: accounts of the chain whose ids the wallet asks for. */
+  owners: t.optional(t.list(t.account, SHAPES.full.transfers)),
+  /** ZK23, from version 2 on. `challenge` is the operator's, and `nonce` is random. */
+  challenge: t.optional(t.hash),
+  nonce: t.optional(t.hash),
+  signature: t.optional(t.hex(SIGNATURE_BYTES)),
 });
 
 export const REFUSALS = {
@@ -42,14 +48,18 @@ export const REFUSALS = {
   insufficientFunds: "The private balance does not cover this and the sheets that wait.",
   queueFull: `${PENDING_MAX} sheets of the account wait already. Try again when one is settled.`,
   busy: "The operator is overloaded, or cannot read the chain. Try again later.",
+  notSigned: "The request is not signed by the account's owner.",
+  staleChallenge: "The operator has seen this request before, or its challenge has expired. Try again.",
 } as const;
 
 export type Refusal = keyof typeof REFUSALS;
 
-/** `sheets` are the account's last ones, settled or not, the oldest first. */
+/** `sheets` are the account's last ones, settled or not, the oldest first. `ids` are those of the request's `owners`, or 0. */
 export const responseSchema = t.object({
   result: t.literal<"ok" | Refusal>("ok", ...(Object.keys(REFUSALS) as Refusal[])),
   sheets: t.list(sheetSchema, KEPT_MAX),
+  ids: t.optional(t.list(t.u16, SHAPES.full.transfers)),
+  challenge: t.optional(t.hash),
 });
 
 export type Sheet = Infer<typeof sheetSchema>;

@@ -13,6 +13,11 @@ export const BALANCE_LIMIT = 1n << BigInt(BALANCE_BITS);
 export const SALT_BYTES = 16;
 export const ELEMENT_BYTES = 32;
 
+/** Of the module. Each has its own circuit, and its own protocol between wallet and operator. */
+export const VERSIONS = [1, 2] as const;
+export type Version = (typeof VERSIONS)[number];
+export const LATEST_VERSION: Version = 2;
+
 export interface Shape {
   /** The accounts that one batch can name. */
   readonly places: number;
@@ -20,15 +25,26 @@ export interface Shape {
   readonly transfers: number;
   /** The circuit has at most 2^rowsLog2 rows, and its commitments use as many generators (ZK1). */
   readonly rowsLog2: number;
+  /** ZK20: so many consecutive ids form a group, from version 2 on. */
+  readonly groupSize: number;
 }
 
 export const SHAPE_NAMES = ["full", "small"] as const;
 export type ShapeName = (typeof SHAPE_NAMES)[number];
 
 export const SHAPES: Readonly<Record<ShapeName, Shape>> = {
-  full: { places: 64, transfers: 32, rowsLog2: 15 },
-  small: { places: 4, transfers: 5, rowsLog2: 9 },
+  full: { places: 64, transfers: 32, rowsLog2: 15, groupSize: 8 },
+  small: { places: 4, transfers: 5, rowsLog2: 9, groupSize: 2 },
 };
+
+/** What selects a verification key. */
+export interface Circuit {
+  readonly shape: ShapeName;
+  readonly version: Version;
+}
+
+/** A job names its circuit by the position in this list. */
+export const CIRCUITS: readonly Circuit[] = VERSIONS.flatMap((version) => SHAPE_NAMES.map((shape) => ({ shape, version })));
 
 /** ZK2: the commitments to 15 columns, the permutation and 7 parts of the quotient, and those of the opening. */
 export const proofPointsOf = ({ rowsLog2 }: Shape): number => 23 + 2 * rowsLog2 + 2;

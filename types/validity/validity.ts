@@ -1,11 +1,11 @@
 /** The declaration of the validity module: rollups of private transfers (modules/validity/SPEC.md). It stands here because the SDK uses it
  *  too. */
 
-import { defineModule, type Values } from "../modules/declaration.ts";
+import { defineModule, type ModuleDeclaration, type Values } from "../modules/declaration.ts";
 import { DISPUTE_CLOCK } from "../modules/dispute_time.ts";
 import { t } from "../schema/index.ts";
 import { venue } from "../venue/venue.ts";
-import { BATCH_BYTES_MAX } from "./batch.ts";
+import { BATCH_BYTES_MAX, COMMITMENT_BYTES_MAX } from "./batch.ts";
 import { ID_MAX, SHAPE_NAMES } from "./shapes.ts";
 
 /** ZK9: those that are not retired. */
@@ -56,8 +56,7 @@ export type AccountRecord = Values<typeof ACCOUNT>;
 
 const ofOwner = { rollup, id, owner: t.indexed(t.account) };
 
-/** The module of private transfers. */
-export const validity = defineModule({
+const FIRST = {
   id: 22,
   name: "validity",
   version: 1,
@@ -126,4 +125,34 @@ export const validity = defineModule({
     badProof: "The proof does not hold for this batch and the present state.",
     needsKey: "A program or another chain cannot have a private account, since it could neither sign sheets nor claim.",
   },
+} as const satisfies ModuleDeclaration;
+
+/** Version 1, whose exits publish the view key. Chains that have it keep it until a plan upgrades them (ZK19). */
+export const validityV1 = defineModule(FIRST);
+
+/** The module of private transfers. It keeps all tables of version 1. */
+export const validity = defineModule({
+  ...FIRST,
+  version: 2,
+  gas: { ...FIRST.gas, claimBalance: 256 },
+  tables: { ...FIRST.tables, commitments: { key: { rollup, id }, value: { commitment: t.hash }, ordered: true } },
+  rows: { ...FIRST.rows, commitments: { follows: "accounts" } },
+  operations: {
+    ...FIRST.operations,
+    settle: { ...FIRST.operations.settle, batch: t.trailingBytes(BATCH_BYTES_MAX + COMMITMENT_BYTES_MAX) },
+    /** ZK16: opens the account's commitment. `balance` is without waiting deposits. */
+    claimBalance: { rollup, balance: amount, blinding: t.hash },
+  },
+  errors: {
+    ...FIRST.errors,
+    rollupRetired: "The venue has retired this rollup. Take your money out with: sealstone private withdraw",
+    hasCommitment: "This account leaves with claimBalance, which needs no view key. Use: sealstone private exit",
+    noCommitment: "No batch has named this account since version 1, so it leaves with its view key. Use: sealstone private exit",
+    wrongOpening: "This balance and blinding do not open the account's commitment.",
+  },
 });
+
+/** ZK18: the time between two proofs of a rollup. Retired ones that still hold money share the rate of one rollup. */
+export function proofIntervalOf(everyMs: number, own: RollupRecord, listAll: () => readonly RollupRecord[]): number {
+  return own.isRetired ? everyMs * Math.max(1, listAll().filter(({ isRetired, escrow }) => isRetired && escrow > 0n).length) : everyMs;
+}

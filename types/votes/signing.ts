@@ -53,6 +53,7 @@ export const TAGS = {
   channelAccess: tag("sls/ch-access/1"),
   rollupCall: tag("sls/rollup/1"),
   sheet: tag("sls/sheet/1"),
+  operatorRequest: tag("sls/op-request/1"),
   viewKey: tag("sls/view-key/1"),
   rollupReceipt: tag("sls/sequenced/1"),
 } as const;

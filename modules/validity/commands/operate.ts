@@ -56,7 +56,7 @@ async function operate(asset: string | undefined, options: OperateOptions): Prom
     undo.push(() => store.close());
     const operator: Operator = await sent(client.operate({ ...choice, store }));
     const server = await serveWallets(operator.fetch, { host, port });
-    const prover = startProver(operator.shape);
+    const prover = startProver(operator.shape, { version: operator.version });
     undo.push(() => server.stop(), prover.stop);
     stopping.signal.addEventListener("abort", () => void prover.stop());
     await sent(operator.setUrl(options.url ?? server.url));
@@ -77,6 +77,7 @@ function textOf(event: Event): string {
   if (event.type === "ready") return "the circuit is compiled";
   if (event.type === "proving") return `proving batch ${event.batch}: transfers ${event.transfers}, accounts ${event.accounts}`;
   if (event.type === "settled") return `block ${event.height} has settled batch ${event.batch}; its proof took ${event.proveMs} ms`;
-  if (event.type === "dropped") return `dropped the sheets of accounts ${event.accounts.join(", ")}: expired, or to a payee who leaves`;
+  if (event.type === "dropped")
+    return `dropped the sheets of accounts ${event.accounts.join(", ")}: expired, to a payee who leaves, or no longer allowed`;
   return `will try again: ${printable(event.message)}`;
 }

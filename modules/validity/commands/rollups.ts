@@ -3,6 +3,7 @@
 import { type Command, Option } from "commander";
 import { privateTransfers } from "../../../client/validity/index.ts";
 import { clientOf, orFail, printable, sent, type TrustChoice, withTrustOptions } from "../../../node/cli/client.ts";
+import { warn } from "../../../node/cli/outcome.ts";
 import { resolveAccount } from "../../../node/cli/testnet_account.ts";
 import { formatTable, type JsonChoice, printResult } from "../../../node/command/result.ts";
 import { SHAPE_NAMES, type ShapeName } from "../../../types/validity/shapes.ts";
@@ -10,7 +11,7 @@ import { reportGoverned } from "../../margin/commands/venue.ts";
 import { withSigner } from "../../settlement/commands/sending.ts";
 import { ASSET, addSigned, choiceOf, type Options, signerOf } from "./options.ts";
 
-const SHAPE_ABOUT = "full: 2,048 transfers in a proof; small: 20, for trying it out";
+const SHAPE_ABOUT = "full: 64 accounts in a proof, and payees hide among 8; small: 4 and 2, for trying it out";
 
 export function addRollups(parent: Command): void {
   withTrustOptions(parent.command("show").description("list the rollups")).action(show);
@@ -24,7 +25,7 @@ export function addRollups(parent: Command): void {
       const governed = await sent((await signerOf(options)).create({ asset, operator, shape }));
       reportGoverned(options, governed, ["created", "the creation of"], `a private rollup of ${asset}`);
     });
-  addSigned(parent, "retire", "for the venue: end a rollup's deposits and batches for good; its owners exit")
+  addSigned(parent, "retire", "for the venue: end a rollup's deposits and payments for good; its owners withdraw or exit")
     .argument(...ASSET)
     .action(async (asset: string | undefined, options: Options) => {
       const governed = await sent((await signerOf(options)).retire(choiceOf(asset, options)));
@@ -51,4 +52,6 @@ async function show(options: TrustChoice & JsonChoice): Promise<void> {
   const table = formatTable([["Rollup", "Escrow", "Accounts", "Batches", "Shape", "Operator", "Address"], ...rows], { right: [1, 2, 3] });
   const text = rows.length === 0 ? "There is no private rollup. The venue opens one with: sealstone private create" : table;
   printResult({ rollups }, { json: options.json, text, pipe: "text" });
+  if (rollups[0]?.version === 1)
+    warn("version 1 of validity shows past balances in an exit, and payees who are paid repeatedly; upgrade it");
 }

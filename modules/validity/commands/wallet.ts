@@ -24,7 +24,13 @@ interface PaymentOptions extends OperatorOptions {
 const AMOUNT = ["<amount>", "a decimal such as 12.5"] as const;
 const OPERATOR_URL = ["--operator-url <url>", "default: the address that the operator has put on the chain"] as const;
 const WAIT = ["--wait <time>", "for the batch that settles it; with 0 it ends once the operator has taken it", "2m"] as const;
-const OWN_MOVE = [...Object.keys(REFUSALS).filter((reason) => reason !== "busy"), "rollupRetired", "sheetVoid"];
+const OPERATORS_MOVE = ["operatorUnreachable", "busy", "staleChallenge"];
+const OWN_MOVE = [
+  ...Object.keys(REFUSALS).filter((reason) => !OPERATORS_MOVE.includes(reason)),
+  "rollupRetired",
+  "sheetVoid",
+  "withdrawalKept",
+];
 
 export function addWallet(parent: Command): void {
   addSigned(parent, "deposit", "move money in, publicly; the first deposit opens your account, and may be 0")
@@ -48,7 +54,7 @@ export function addWallet(parent: Command): void {
     .option(...OPERATOR_URL)
     .option(...WAIT)
     .action(withdraw);
-  addSigned(parent, "exit", "leave without the operator: once to start the delay, and again after it; this shows your past balances")
+  addSigned(parent, "exit", "leave without the operator: once to start the delay, and again after it; this shows your last balance")
     .argument(...ASSET)
     .option("--wait", "wait out the delay, and take the money")
     .action(exit);
@@ -83,7 +89,7 @@ async function report(paying: Promise<PrivatePayment>, about: { what: string; wa
     paying.catch((error: unknown) => {
       if (!(error instanceof ClientError)) throw error;
       if (error.type === "unfinished") throw new CommandFailure("liveness", printable(error.message));
-      if (error.reason === "operatorUnreachable" || error.reason === "busy") throw new CommandFailure("environment", error.message);
+      if (OPERATORS_MOVE.includes(error.reason)) throw new CommandFailure("environment", error.message);
       throw OWN_MOVE.includes(error.reason) ? new CommandFailure("usage", error.message) : error;
     }),
   );
@@ -108,4 +114,5 @@ async function exit(asset: string | undefined, options: Options & { readonly wai
   }
   const left = formatDuration(1_000 * Math.ceil(result.remainingMs / 1_000));
   printResult(result, { json: options.json, text: `The exit is requested. Run this again in ${left} to take the money.`, pipe: "text" });
+  if (result.showsKey) warn("that will publish your view key, and so all your past balances, since the account is one of version 1");
 }

@@ -7,6 +7,7 @@ import { useCatalog } from "../../../client/dashboard/use_catalog.ts";
 import { useQuery } from "../../../client/dashboard/use_query.ts";
 import { clockText, numberText, shortHash, spanText } from "../../../client/dashboard/words.ts";
 import { t } from "../../../types/schema/index.ts";
+import { unrelatedPaymentsOf } from "../../../types/validity/groups.ts";
 import { SHAPE_NAMES, SHAPES } from "../../../types/validity/shapes.ts";
 import { Table } from "../../bridges/panel/table.tsx";
 
@@ -14,6 +15,7 @@ const [SHOWN_MAX, EVERY_MS] = [10, 1_000];
 const terms = { operator: t.account, asset: t.u32, shape: t.literal(...SHAPE_NAMES), isRetired: t.bool };
 const ROLLUP = t.object({ rollup: t.u32, ...terms, escrow: t.u128, lastId: t.u16, batches: t.u64 });
 const STATUS = t.object({ exitMs: t.u32, rollups: t.list(ROLLUP, 100) });
+const MODULES = t.object({ modules: t.list(t.object({ name: t.string, version: t.u32 }), 256) });
 const at = { height: t.u64, index: t.u32, timeMs: t.u64 };
 const batch = t.object({ rollup: t.u32, number: t.u64, accounts: t.u8, sheets: t.u8 });
 const BATCHES = t.object({ events: t.list(t.object({ ...at, fields: batch }), SHOWN_MAX) });
@@ -30,6 +32,8 @@ const useMoves = (node: string, name: string, kind: string) =>
 export function Page({ node }: PageProps) {
   const status = useQuery(node, "validity/queries/status", STATUS.read);
   const catalog = useCatalog(node);
+  const modules = useAnswer(`${node}/v1/modules`, MODULES.read, EVERY_MS)?.modules;
+  const version = modules?.find(({ name }) => name === "validity")?.version === 1 ? 1 : 2;
   const batches = useAnswer(eventsUrl(node, "settled"), BATCHES.read, EVERY_MS)?.events ?? [];
   const moves = [
     ...useMoves(node, "deposited", "Deposit"),
@@ -46,17 +50,23 @@ export function Page({ node }: PageProps) {
       <section class="panel">
         <h1>Private transfers</h1>
         <p>
-          Amounts, payees and balances inside a rollup are known only to their owners and its operator. An owner can leave without the
+          A rollup's operator sees every transfer. The public sees who signs, but no amount or balance. An owner can leave without the
           operator after {spanText(status.exitMs)}. <code>sealstone private balance</code> shows your own.
+        </p>
+        <p hidden={!modules}>
+          {version === 1
+            ? "This chain has version 1: an exit shows all past balances, and repeated payments show their payee. A plan can upgrade it."
+            : "A payee hides among the accounts of its group, and an exit shows only the last balance."}
         </p>
         {status.rollups.length === 0 && <p>The venue has admitted no rollup yet.</p>}
         <Table
-          heads={["Rollup", "Escrow", "Accounts", "Batches", "Transfers in a proof", "Operator"]}
+          heads={["Rollup", "Escrow", "Accounts", "Batches", "Group", "Transfers in a proof", "Operator"]}
           rows={status.rollups.map(({ rollup, asset, escrow, lastId, batches: count, shape, operator, isRetired }) => [
             isRetired ? `${rollup}, retired` : rollup,
             amountText(asset, escrow),
             ...[lastId, count].map(numberText),
-            `up to ${numberText(SHAPES[shape].places * SHAPES[shape].transfers)}`,
+            version === 1 ? "none" : `${SHAPES[shape].groupSize} ids`,
+            `${unrelatedPaymentsOf({ shape, version })} unrelated, up to ${numberText(SHAPES[shape].places * SHAPES[shape].transfers)}`,
             accountLink(operator),
           ])}
         />

@@ -1,6 +1,14 @@
 /** The batches of a simulated operator: honest ones, and one for each way in which it might cheat, alone or with an owner. */
 
-import { maskBalance, sheetHashOf, type Transfer, totalOf, unmaskBalance } from "../../../crypto/validity/accounts.ts";
+import {
+  blindingOf,
+  commitmentOf,
+  maskBalance,
+  sheetHashOf,
+  type Transfer,
+  totalOf,
+  unmaskBalance,
+} from "../../../crypto/validity/accounts.ts";
 import { type BuiltBatch, buildBatch, type Member } from "../../../crypto/validity/batch_builder.ts";
 import { inverseOf } from "../../../crypto/validity/poseidon.ts";
 import type { RollupScope } from "../../../crypto/validity/statement.ts";
@@ -59,7 +67,10 @@ export function honestBatch(means: Means): BuiltBatch {
   const members = owners.map((owner) => {
     if (stream.chance(0.3)) return memberOf(means, owner);
     const share = (): bigint => (balanceOf(owner) * BigInt(stream.below(100))) / 1_000n;
-    const transfers = Array.from({ length: stream.below(6) }, () => ({ payee: stream.pick(owners).id, amount: share() }));
+    const transfers = Array.from({ length: means.scope.isRetired ? 0 : stream.below(6) }, () => ({
+      payee: stream.pick(owners).id,
+      amount: share(),
+    }));
     const rest = balanceOf(owner) - totalOf(transfers);
     signed.set(owner.id, sheetOf(means, owner, transfers, { withdrawal: stream.pick([0n, 0n, 0n, rest / 3n, rest]) }));
     return memberOf(means, owner, signed.get(owner.id));
@@ -78,6 +89,15 @@ const enriched = (owner: Owner, amount: bigint): Owner => ({
   ...owner,
   account: { ...owner.account, waiting: owner.account.waiting + amount },
 });
+
+type Opening = Parameters<typeof commitmentOf>[0];
+
+function recommitted(means: Means, owner: Owner, change: (opening: Opening) => Opening): BuiltBatch {
+  const member = memberOf(means, owner);
+  const batch = buildBatch(means.scope, [member]);
+  const commitment = commitmentOf(change({ balance: balanceOf(owner), blinding: blindingOf({ key: owner.key, salt: member.newSalt }) }));
+  return { ...batch, places: batch.places.map((place) => ({ ...place, commitment: place.commitment && commitment })) };
+}
 
 export const CHEATS: Readonly<Record<string, Cheat>> = {
   negativeAmount: (means, rich, other) => withSheet(means, [other, rich], sheetOf(means, other, [{ payee: rich.id, amount: -1n }])),
@@ -115,6 +135,10 @@ export const CHEATS: Readonly<Record<string, Cheat>> = {
     const honest = buildBatch(means.scope, [memberOf(means, rich, { ...sheetOf(means, rich, [], { withdrawal: 1n }), withdrawal: 0n })]);
     return { ...honest, places: honest.places.map((place) => ({ ...place, sheet: place.sheet && { ...place.sheet, withdrawal: 1n } })) };
   },
+  /** An exit would then pay the owner more than its balance. In version 1 this batch is honest. */
+  richerCommitment: (means, rich) => recommitted(means, rich, (opening) => ({ ...opening, balance: opening.balance + 1n })),
+  /** The owner could not open it, and so never exit. */
+  otherBlinding: (means, rich) => recommitted(means, rich, (opening) => ({ ...opening, blinding: 0n })),
   /** A payee of the whole field's width, who gets nothing, lets a sheet without transfers be opened as one that pays. */
   widePayee(means, rich, other) {
     const batch = withSheet(means, [rich, other], { ...sheetOf(means, rich, []), transfers: [{ payee: other.id, amount: 1n }] });
@@ -123,8 +147,9 @@ export const CHEATS: Readonly<Record<string, Cheat>> = {
   },
 };
 
-/** `count` is the number of earlier cheats, so that a run tries each in turn. */
+/** `count` is the number of earlier cheats, so that a run tries each in turn. In a retired rollup the cheat is to go on paying. */
 export function cheatingBatch(means: Means, count: number): BuiltBatch {
+  if (means.scope.isRetired) return honestBatch({ ...means, scope: { ...means.scope, isRetired: false } });
   const [rich, other] = means.owners.toSorted((left, right) => Number(balanceOf(right) - balanceOf(left))) as [Owner, Owner];
   const cheats = Object.values(CHEATS);
   return (cheats[count % cheats.length] as Cheat)(means, rich, other);

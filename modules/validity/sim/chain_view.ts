@@ -2,12 +2,13 @@
 
 import type { Ledger } from "../../../ledger/ledger.ts";
 import type { DisputeClock } from "../../../types/modules/dispute_time.ts";
+import type { Version } from "../../../types/validity/shapes.ts";
 import type { AccountRecord, RollupRecord } from "../../../types/validity/validity.ts";
 import { validity } from "../api.ts";
 
 export interface RollupView extends RollupRecord {
   readonly rollup: number;
-  readonly accounts: readonly { readonly id: number; readonly account: AccountRecord }[];
+  readonly accounts: readonly { readonly id: number; readonly account: AccountRecord; readonly commitment: string | undefined }[];
 }
 
 const ENTRIES_MAX = 1_000;
@@ -18,9 +19,13 @@ export function viewOf({ modules }: Pick<Ledger, "modules">) {
   if (active === undefined) return undefined;
   const entriesOf = (name: string) => active.tables[name]?.list({ limit: ENTRIES_MAX }).entries ?? [];
   const accountsOf = (rollup: unknown) =>
-    entriesOf("accounts").flatMap(({ key, value }) => (key.rollup === rollup ? [{ id: key.id, account: value }] : []));
+    entriesOf("accounts")
+      .filter(({ key }) => key.rollup === rollup)
+      .map(({ key, value }) => ({ id: key.id, account: value, commitment: active.tables.commitments?.get(key)?.commitment }));
   return {
     account: active.account,
+    version: active.api.version as Version,
+    commitments: entriesOf("commitments").length,
     clock: (active.tables.clock?.get({}) ?? { disputeMs: 0, timeMs: 0 }) as unknown as DisputeClock,
     rollups: entriesOf("rollups").map(
       ({ key, value }) => ({ ...key, ...value, accounts: accountsOf(key.rollup) }) as unknown as RollupView,

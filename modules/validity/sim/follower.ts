@@ -1,13 +1,14 @@
-/** ZK13: compares each block with the model, and checks that the hidden balances add up to each escrow. */
+/** ZK13: compares each block with the model, and checks that the hidden balances add up to each escrow, and that each commitment has
+ *  its account. */
 
 import type { Ledger } from "../../../ledger/ledger.ts";
 import type { Follower, FollowerContext } from "../../../simulator/workload/module_model.ts";
 import { viewOf } from "./chain_view.ts";
-import { type Balances, createModel, plainBalanceOf } from "./model.ts";
+import { type Balances, createModels, plainBalanceOf } from "./model.ts";
 
 export function createFollower({ ledger, openLedger }: Pick<FollowerContext, "ledger" | "openLedger">): Follower {
   const known: Balances = new Map();
-  const twin = openLedger(createModel(known));
+  const twin = openLedger(...createModels(known));
   return {
     follow(block, { stateRoot, receipts }) {
       const modelled = twin.execute(block);
@@ -20,7 +21,9 @@ export function createFollower({ ledger, openLedger }: Pick<FollowerContext, "le
 }
 
 function findError(ledger: Ledger, known: Balances): string | undefined {
-  const { rollups = [], account: holder } = viewOf(ledger) ?? {};
+  const { rollups = [], account: holder, commitments = 0 } = viewOf(ledger) ?? {};
+  if (commitments > rollups.flatMap(({ accounts }) => accounts.filter(({ commitment }) => commitment)).length)
+    return "ZK16: a commitment has outlived its account";
   for (const { rollup, asset, escrow, accounts } of rollups) {
     const owned = accounts.reduce((sum, { account }) => sum + account.waiting + (plainBalanceOf(known, account) ?? escrow + 1n), 0n);
     if (owned !== escrow) return `ZK10: the accounts of rollup ${rollup} own ${owned}, and its escrow is ${escrow}`;

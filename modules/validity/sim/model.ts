@@ -3,14 +3,14 @@
 
 import { Buffer } from "node:buffer";
 import { sha256 } from "../../../crypto/hashes.ts";
-import { poseidon } from "../../../crypto/validity/poseidon.ts";
-import { decoded, implement, type ModuleContext, type ModuleState } from "../../../ledger/modules/interface.ts";
+import { poseidon, poseidonPair } from "../../../crypto/validity/poseidon.ts";
+import { decoded, type Handlers, implement, type ModuleContext, type ModuleState } from "../../../ledger/modules/interface.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import { advanceDisputeTime, disputeTimeOf } from "../../../types/modules/dispute_time.ts";
 import { MODULUS } from "../../../types/validity/shapes.ts";
 import type { AccountRecord } from "../../../types/validity/validity.ts";
 import type { VenueService } from "../../venue/state/service.ts";
-import { validity } from "../api.ts";
+import { validity, validityV1 } from "../api.ts";
 import { secretsIn } from "./tokens.ts";
 
 type Context = ModuleContext<typeof validity> & { readonly venue: VenueService };
@@ -24,9 +24,14 @@ interface Row {
   readonly value: string;
   readonly salt: bigint;
   readonly absorbed: bigint;
+  /** Empty in version 1. */
+  readonly commitment: string;
   /** Hash, expiry, withdrawal and signature. */
   readonly sheet: Buffer | undefined;
 }
+
+type Operations = Handlers<typeof validity>["operations"];
+type ClaimError = "badElement" | "wrongKey" | "hasCommitment" | "noCommitment" | "wrongOpening";
 
 const ZERO = "0".repeat(64);
 const [ROW_BYTES, TERMS_BYTES, SHEET_BYTES] = [68, 56, 120];
@@ -39,15 +44,18 @@ const withdrawalOf = ({ sheet }: Row): bigint => numberOf(sheet?.subarray(40, TE
 export const plainBalanceOf = (balances: Balances, { value, salt }: AccountRecord): bigint | undefined =>
   salt === 0n ? 0n : balances.get(value);
 
-function rowsIn(bytes: Buffer, { rows: max, proofBytes }: (typeof LIMITS)["small"]): readonly Row[] | undefined {
+function rowsIn(bytes: Buffer, { rows: max, proofBytes }: (typeof LIMITS)["small"], version: number): readonly Row[] | undefined {
+  const headBytes = ROW_BYTES + (version === 1 ? 0 : 32);
   const rows: Row[] = [];
   let rest = bytes.subarray(0, Math.max(0, bytes.length - proofBytes));
   while (rest.length > 0) {
-    const length = ROW_BYTES + (rest[0] === 1 ? SHEET_BYTES : 0);
+    const length = headBytes + (rest[0] === 1 ? SHEET_BYTES : 0);
     if (rest.length < length || rest.readUInt8(0) > 1 || rest[3] !== 0) return undefined;
     const [salt, absorbed] = [numberOf(rest.subarray(36, 52)), numberOf(rest.subarray(52, ROW_BYTES))];
-    const sheet = length > ROW_BYTES ? rest.subarray(ROW_BYTES, length) : undefined;
-    rows.push({ id: rest.readUInt16LE(1), value: rest.toString("hex", 4, 36), salt, absorbed, sheet });
+    const sheet = length > headBytes ? rest.subarray(headBytes, length) : undefined;
+    const commitment = rest.toString("hex", ROW_BYTES, headBytes);
+    if (numberIn(commitment) >= MODULUS) return undefined;
+    rows.push({ id: rest.readUInt16LE(1), value: rest.toString("hex", 4, 36), salt, absorbed, commitment, sheet });
     rest = rest.subarray(length);
   }
   const isGood = (row: Row, at: number): boolean =>
@@ -65,8 +73,12 @@ function messageOf({ chainId }: Context, rollup: number, { id, sheet }: Row, pre
   return Buffer.concat([...parts, (sheet as Buffer).subarray(0, TERMS_BYTES)]);
 }
 
-/** The new plain balances, if the secrets are those of the accounts and sheets, and explain the new values. */
-function settledBalances(known: Balances, rows: readonly (Row & { readonly account: AccountRecord })[], secrets: readonly bigint[]) {
+/** The new plain balances, if the secrets are those of the accounts and sheets, and explain the new values and commitments. */
+function settledBalances(
+  known: Balances,
+  rows: readonly (Row & { readonly account: AccountRecord })[],
+  { secrets, isRetired }: { readonly secrets: readonly bigint[]; readonly isRetired: boolean },
+) {
   const places = [0, 1, 2, 3].map((at) => {
     const [key = 0n, salt = 0n, ...rest] = secrets.slice(12 * at, 12 * at + 12);
     return { key, salt, transfers: [0, 2, 4, 6, 8].map((from) => ({ payee: rest[from] as bigint, amount: rest[from + 1] as bigint })) };
@@ -83,7 +95,7 @@ function settledBalances(known: Balances, rows: readonly (Row & { readonly accou
     if (row?.sheet === undefined ? packed.some((each) => each > 0n) : poseidon(3n, packed) !== numberOf(row.sheet.subarray(0, 32)))
       return undefined;
     for (const { payee, amount } of transfers.filter((each) => each.amount > 0n)) {
-      if (row === undefined || !balances.has(payee)) return undefined;
+      if (isRetired || row === undefined || !balances.has(payee)) return undefined;
       balances.set(BigInt(row.id), (balances.get(BigInt(row.id)) as bigint) - amount);
       balances.set(payee, (balances.get(payee) as bigint) + amount);
     }
@@ -91,7 +103,11 @@ function settledBalances(known: Balances, rows: readonly (Row & { readonly accou
   const plain = [...balances.values()];
   const isMasked = ({ value, salt }: Row, at: number): boolean =>
     (poseidon(2n, [places[at]?.key ?? 0n, salt]) + (plain[at] as bigint)) % MODULUS === numberIn(value);
-  return plain.every((balance) => balance >= 0n && balance < 2n ** 64n) && rows.every(isMasked) ? plain : undefined;
+  const isCommitted = ({ commitment, salt }: Row, at: number): boolean =>
+    commitment === "" || poseidon(4n, [plain[at] as bigint, poseidonPair(2n, [places[at]?.key ?? 0n, salt])[1]]) === numberIn(commitment);
+  return plain.every((balance) => balance >= 0n && balance < 2n ** 64n) && rows.every(isMasked) && rows.every(isCommitted)
+    ? plain
+    : undefined;
 }
 
 function settleOf(context: Context, known: Balances) {
@@ -100,11 +116,13 @@ function settleOf(context: Context, known: Balances) {
     const record = tables.rollups.get({ rollup });
     if (record === undefined) return "rollupNotFound";
     if (context.sender.id !== record.operator) return "notOperator";
-    if (record.isRetired) return "rollupRetired";
+    const [{ version }, { isRetired }] = [context.api, record];
+    if (isRetired && version === 1) return "rollupRetired";
     if (record.batches !== number - 1) return "staleBatch";
-    if (record.triedAtMs > 0 && block.timeMs - record.triedAtMs < parameters.proofEveryMs) return "tooSoon";
-    if (context.changes.listedProofs && record.triedAtMs === block.timeMs) return "tooSoon";
-    const rows = rowsIn(Buffer.from(batch), LIMITS[record.shape])?.map((row) => ({
+    const sharing = isRetired ? tables.rollups.list({ limit: 100 }).entries.filter(({ value }) => value.isRetired && value.escrow) : [];
+    const everyMs = parameters.proofEveryMs || (context.changes.listedProofs ? 1 : 0);
+    if (record.triedAtMs > 0 && block.timeMs - record.triedAtMs < everyMs * (sharing.length || 1)) return "tooSoon";
+    const rows = rowsIn(Buffer.from(batch), LIMITS[record.shape], version)?.map((row) => ({
       ...row,
       account: tables.accounts.get({ rollup, id: row.id }) as AccountRecord,
     }));
@@ -121,7 +139,8 @@ function settleOf(context: Context, known: Balances) {
     }
     let { escrow } = record;
     if (rows.reduce((left, row) => left - withdrawalOf(row), escrow) < 0n) return "escrowTooSmall";
-    const plain = record.shape === "small" ? settledBalances(known, rows, secretsIn(batch.subarray(-LIMITS.small.proofBytes))) : undefined;
+    const secrets = secretsIn(batch.subarray(-LIMITS.small.proofBytes));
+    const plain = record.shape === "small" ? settledBalances(known, rows, { secrets, isRetired }) : undefined;
     const charge = (): void => tables.rollups.put({ rollup }, { ...(tables.rollups.get({ rollup }) ?? record), triedAtMs: block.timeMs });
     if (!context.isProven(Uint8Array.of(plain === undefined ? 0 : 1), charge)) return "badProof";
     for (const [at, row] of rows.entries()) {
@@ -132,6 +151,7 @@ function settleOf(context: Context, known: Balances) {
       escrow -= isPaid ? amount : 0n;
       known.set(value, plain?.[at] as bigint);
       tables.accounts.put({ rollup, id }, { ...account, value, salt, waiting, lastSheet: link ?? account.lastSheet });
+      if (version > 1) tables.commitments.put({ rollup, id }, { commitment: row.commitment });
       if (amount !== 0n) emit.withdrawn({ rollup, id, owner: account.owner, amount, isPaid });
     }
     tables.rollups.put({ rollup }, { ...record, escrow, batches: number, triedAtMs: block.timeMs });
@@ -207,6 +227,30 @@ function ownerOperations(context: Context, known: Balances) {
     const [owner, id] = [sender.id, tables.owners.get({ rollup, owner: sender.id })?.id ?? 0];
     return { own: { rollup, id, owner }, id, record: tables.rollups.get({ rollup }), account: tables.accounts.get({ rollup, id }) };
   };
+  const leave = (rollup: number, findError: (account: AccountRecord, commitment?: string) => ClaimError | undefined) => {
+    const { own, id, record, account } = read(rollup);
+    if (record === undefined || account === undefined) return record === undefined ? "rollupNotFound" : "noAccount";
+    if (!account.isExiting) return "notExiting";
+    if (account.exitAtMs > disputeTimeOf(tables.clock)) return "exitTooEarly";
+    const commitment = context.api.version === 1 ? undefined : tables.commitments.get({ rollup, id })?.commitment;
+    const error = findError(account, commitment);
+    if (error !== undefined) return error;
+    const amount = (plainBalanceOf(known, account) as bigint) + account.waiting;
+    bank.pay({ to: sender.id, amount, asset: record.asset });
+    if (commitment !== undefined) tables.commitments.delete({ rollup, id });
+    tables.accounts.delete({ rollup, id });
+    tables.owners.delete({ rollup, owner: sender.id });
+    tables.rollups.put({ rollup }, { ...record, escrow: record.escrow - amount });
+    emit.exited({ ...own, amount });
+    return "ok";
+  };
+  const claimBalance = ({ rollup, balance, blinding }: { rollup: number; balance: bigint; blinding: string }) =>
+    leave(rollup, (account, commitment) => {
+      if (numberIn(blinding) >= MODULUS) return "badElement";
+      if (account.salt > 0n && commitment === undefined) return "noCommitment";
+      const opens = commitment === undefined || poseidon(4n, [balance, numberIn(blinding)]) === numberIn(commitment);
+      return opens && balance === plainBalanceOf(known, account) ? undefined : "wrongOpening";
+    });
   return {
     deposit: decoded(context, "deposit", ({ rollup, amount }) => {
       const { own, id, record, account } = read(rollup);
@@ -228,31 +272,26 @@ function ownerOperations(context: Context, known: Balances) {
       emit.exitRequested({ ...own, exitAtMs });
       return "ok";
     }),
-    claim: decoded(context, "claim", ({ rollup, key }) => {
-      const { own, id, record, account } = read(rollup);
-      if (record === undefined || account === undefined) return record === undefined ? "rollupNotFound" : "noAccount";
-      if (!account.isExiting) return "notExiting";
-      if (account.exitAtMs > disputeTimeOf(tables.clock)) return "exitTooEarly";
-      if (numberIn(key) >= MODULUS) return "badElement";
-      if (account.salt > 0n && poseidon(1n, [numberIn(key)]) !== numberIn(account.tag)) return "wrongKey";
-      const amount = (plainBalanceOf(known, account) as bigint) + account.waiting;
-      bank.pay({ to: sender.id, amount, asset: record.asset });
-      tables.accounts.delete({ rollup, id });
-      tables.owners.delete({ rollup, owner: sender.id });
-      tables.rollups.put({ rollup }, { ...record, escrow: record.escrow - amount });
-      emit.exited({ ...own, amount });
-      return "ok";
-    }),
+    claim: decoded(context, "claim", ({ rollup, key }) =>
+      leave(rollup, ({ salt, tag }, commitment) => {
+        if (numberIn(key) >= MODULUS) return "badElement";
+        if (commitment !== undefined) return "hasCommitment";
+        return salt > 0n && poseidon(1n, [numberIn(key)]) !== numberIn(tag) ? "wrongKey" : undefined;
+      }),
+    ),
+    ...(context.api.version > 1 && { claimBalance: decoded(context, "claimBalance", claimBalance) }),
   };
 }
 
-export const createModel = (known: Balances): ModuleState => ({
-  ...implement(validity, (context: Context) => ({
-    operations: { ...rollupOperations(context), ...ownerOperations(context, known), settle: settleOf(context, known) },
-    withProof: ["settle"],
-    verify: { claim: () => true },
-    queries: { status: () => undefined },
-    beginBlock: ({ timeMs }) => advanceDisputeTime(context.tables.clock, timeMs),
-  })),
-  verifyProof: ([verdict]) => verdict === 1,
-});
+/** One for each version. */
+export const createModels = (known: Balances): readonly ModuleState[] =>
+  [validityV1 as unknown as typeof validity, validity].map((api) => ({
+    ...implement(api, (context: Context) => ({
+      operations: { ...rollupOperations(context), ...ownerOperations(context, known), settle: settleOf(context, known) } as Operations,
+      withProof: ["settle"],
+      verify: { claim: () => true, ...(api.version > 1 && { claimBalance: () => true }) },
+      queries: { status: () => undefined },
+      beginBlock: ({ timeMs }) => advanceDisputeTime(context.tables.clock, timeMs),
+    })),
+    verifyProof: ([verdict]) => verdict === 1,
+  }));

@@ -1,5 +1,5 @@
-/** Planted bugs of validity. The simulator must find those of state and circuit. Tests find those that need a real proof, or a search for
- *  balances that fit one challenge. */
+/** Planted bugs of validity. The simulator must find those of state and circuit. Tests find those that need a real proof, a search for
+ *  balances that fit one challenge, or the wallets and operator of the SDK. */
 
 import type { Mutant } from "../../../simulator/mutants/mutant.ts";
 
@@ -7,6 +7,10 @@ const SIMULATED = { class: "validity", scenario: "validity_plan_members" } as co
 const CIRCUIT = { ...SIMULATED, file: "crypto/validity/circuit.ts", rule: "ZK7" } as const;
 const SETTLE = { ...SIMULATED, file: "modules/validity/state/settle.ts", rule: "ZK6" } as const;
 const EXIT = { ...SIMULATED, file: "modules/validity/state/accounts.ts", rule: "ZK8" } as const;
+const UPGRADED = { class: "validity", scenario: "validity_upgrade" } as const;
+const EXITS = { class: "validity", test: "modules/validity/test/exits.test.ts" } as const;
+const OPERATED = { class: "validity", test: "modules/validity/test/operator.test.ts" } as const;
+const OBSERVED = { class: "validity", test: "modules/validity/test/observers.test.ts" } as const;
 const TESTED = { class: "validity", test: "modules/validity/test/rollup.test.ts" } as const;
 
 export const MUTANTS: readonly Mutant[] = [
@@ -51,7 +55,7 @@ export const MUTANTS: readonly Mutant[] = [
     name: "challenge-omits-new-balances",
     rule: "ZK7",
     find: "[BigInt(rollup), ...inputs]",
-    replace: '[BigInt(rollup), ...inputs.filter((_, at) => PLACE_INPUTS[at % PLACE_INPUTS.length] !== "newValue")]',
+    replace: '[BigInt(rollup), ...inputs.filter((_, at) => placeInputsOf(scope)[at % placeInputsOf(scope).length] !== "newValue")]',
     what: "The challenge z omits the new balances, so an operator chooses them after it knows z.",
   },
   {
@@ -95,15 +99,15 @@ export const MUTANTS: readonly Mutant[] = [
   {
     ...EXIT,
     name: "private-exit-too-early",
-    find: '  if (disputeTimeOf(tables.clock) < account.exitAtMs) return "exitTooEarly";\n',
+    find: '  if (disputeTimeOf(context.tables.clock) < own.account.exitAtMs) return "exitTooEarly";\n',
     replace: "",
     what: "An owner leaves before the delay, and spoils the proof under way.",
   },
   {
     ...EXIT,
     name: "private-exit-forgets-deposits",
-    find: "const amount = account.waiting + (",
-    replace: "const amount = (",
+    find: "const amount = account.waiting + balance",
+    replace: "const amount = balance",
     what: "An exit leaves the waiting deposits in the escrow.",
   },
   {
@@ -125,5 +129,176 @@ export const MUTANTS: readonly Mutant[] = [
     what: "An admitted account gets its id again after an exit, so its old sheets hold again.",
     needs: "An admission by the operator.",
     test: "modules/validity/test/limits.test.ts",
+  },
+  {
+    ...SIMULATED,
+    name: "private-commitment-unchecked",
+    rule: "ZK15",
+    file: "crypto/validity/circuit.ts",
+    find: "  field.requireEqual(field.hash(PURPOSES.commitment, [newBalance, blinding]), place.commitment);\n",
+    replace: "",
+    what: "The circuit does not check the commitment, so the operator decides what an exit pays.",
+  },
+  {
+    ...OBSERVED,
+    name: "private-blinding-is-mask",
+    rule: "ZK15",
+    file: "crypto/validity/poseidon.ts",
+    find: "[state[0], state[1]];",
+    replace: "[state[0], state[0]];",
+    what: "The mask blinds the commitment, so anybody finds a balance by trying each.",
+  },
+  {
+    ...UPGRADED,
+    name: "private-opening-unchecked",
+    rule: "ZK16",
+    file: "modules/validity/state/accounts.ts",
+    find: "!== stored.commitment) return",
+    replace: '=== "") return',
+    what: "An exit pays any balance that its owner names.",
+  },
+  {
+    ...UPGRADED,
+    name: "private-commitment-outlives-account",
+    rule: "ZK16",
+    file: "modules/validity/state/accounts.ts",
+    find: "  context.tables.commitments.delete({ rollup, id });\n",
+    replace: "",
+    what: "An exit leaves its commitment behind, which no deposit pays for.",
+  },
+  {
+    ...OBSERVED,
+    name: "private-exit-sends-key",
+    rule: "ZK16",
+    file: "client/validity/wallet.ts",
+    find: "blinding: hexOfElement(blindingOf({ key, salt }))",
+    replace: "blinding: hexOfElement(key)",
+    what: "A wallet publishes its view key in an exit.",
+  },
+  {
+    ...UPGRADED,
+    name: "retired-rollup-transfers",
+    rule: "ZK17",
+    file: "crypto/validity/circuit.ts",
+    find: "  field.requireEqual(field.multiply(isRetired, paid), field.constant(0n));\n",
+    replace: "",
+    what: "A retired rollup goes on settling transfers.",
+  },
+  {
+    ...UPGRADED,
+    name: "retired-rollup-settles-nothing",
+    rule: "ZK17",
+    file: "modules/validity/state/settle.ts",
+    find: "record.isRetired && scope.version === 1",
+    replace: "record.isRetired",
+    what: "A retired rollup settles no withdrawal.",
+  },
+  {
+    ...EXITS,
+    name: "retired-rollups-prove-apart",
+    rule: "ZK18",
+    file: "modules/validity/state/settle.ts",
+    find: "record.triedAtMs + intervalMs",
+    replace: "record.triedAtMs + everyMs",
+    what: "Each of a hundred retired rollups has as many proofs verified as one that runs.",
+  },
+  {
+    ...OPERATED,
+    name: "old-accounts-get-no-commitment",
+    rule: "ZK19",
+    file: "client/validity/sheet_book.ts",
+    find: "this.#scope.version !== 1 && record.salt === 0n",
+    replace: "record.salt === 0n",
+    what: "After an upgrade the operator takes old accounts to have commitments, so their exits publish their keys.",
+  },
+  {
+    ...OBSERVED,
+    name: "payee-named-without-group",
+    rule: "ZK20",
+    file: "types/validity/groups.ts",
+    find: "circuit.version === 1 ? payees :",
+    replace: "circuit.version > 0 ? payees :",
+    what: "A batch names a payee without its group.",
+  },
+  {
+    ...OPERATED,
+    name: "signer-paid-without-group",
+    rule: "ZK20",
+    file: "client/validity/sheet_book.ts",
+    find: "this.#needed(id).every((each) => records.has(each))",
+    replace: "first?.transfers.every(({ payee }) => records.has(payee))",
+    what: "A sheet is settled when its payee is named only as a signer, which shows the payee.",
+  },
+  {
+    ...OPERATED,
+    name: "cover-drawn-anew",
+    rule: "ZK21",
+    file: "client/validity/cover.ts",
+    find: "const seed = sha256(",
+    replace: "const seed = randomBytes(32) ?? sha256(",
+    what: "Spare places get other groups in each batch, so two payments show the payee's group.",
+  },
+  {
+    ...OBSERVED,
+    name: "payee-looked-up-at-node",
+    rule: "ZK22",
+    file: "client/validity/payees.ts",
+    find: "if (rollup.version === 1)",
+    replace: "if (rollup.version > 0)",
+    what: "A wallet asks a node for its payee's id.",
+  },
+  {
+    ...OPERATED,
+    name: "operator-request-replayed",
+    rule: "ZK23",
+    file: "client/validity/challenges.ts",
+    find: "    used.add(nonce);\n",
+    replace: "",
+    what: "A copy of a signed request is served again.",
+  },
+  {
+    ...OPERATED,
+    name: "operator-signature-unchecked",
+    rule: "ZK23",
+    file: "client/validity/serving.ts",
+    find: "if (!verifyEd25519(",
+    replace: "if (false && !verifyEd25519(",
+    what: "Whoever has the view key is served.",
+  },
+  {
+    ...OBSERVED,
+    name: "operator-takes-unsigned",
+    rule: "ZK23",
+    file: "client/validity/serving.ts",
+    find: '  if (signature === undefined && book.scope.version !== 1) return "notSigned";\n',
+    replace: "",
+    what: "The view key is still a password in version 2.",
+  },
+  {
+    ...OPERATED,
+    name: "strangers-read-each",
+    rule: "ZK24",
+    file: "client/validity/identities.ts",
+    find: "running.get(key) ?? task()",
+    replace: "task()",
+    what: "Each request without a key makes the operator read, so newcomers wait behind a flood.",
+  },
+  {
+    ...OPERATED,
+    name: "kept-withdrawal-called-settled",
+    rule: "ZK25",
+    file: "client/validity/payments.ts",
+    find: '? "kept" : "settled"',
+    replace: '? "settled" : "settled"',
+    what: "A withdrawal that paid nothing is reported as settled.",
+  },
+  {
+    ...OPERATED,
+    name: "leaving-account-shows-sheets",
+    rule: "ZK26",
+    file: "client/validity/serving.ts",
+    find: 'if (record.isExiting) return refused("exiting");',
+    replace: 'if (record.isExiting) return { result: "exiting", sheets: book.sheetsOf(id) };',
+    what: "The key in a claim of version 1 opens the account's last sheets.",
   },
 ];

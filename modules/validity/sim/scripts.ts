@@ -19,6 +19,6 @@ export function* createAndRetire(context: ScriptContext): Script {
   yield send(operator, slotsOf(validity, "setUrl", { rollup, url: "https://example.org" }));
   yield send(owner, slotsOf(validity, "open", { rollup, tag: tagOf(VIEW_KEY), keyNonce: 0n }));
   yield send(owner, slotsOf(validity, "deposit", { rollup, amount: 50n }), slotsOf(validity, "exit", { rollup }));
-  yield send(owner, slotsOf(validity, "claim", { rollup, key: hexOfElement(VIEW_KEY) }));
+  yield send(owner, slotsOf(validity, "claim", { rollup, key: hexOfElement(0n) }));
   yield* asVenue(context, announcementOf(validity, "retire", { rollup }));
 }

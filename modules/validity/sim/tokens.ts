@@ -25,7 +25,7 @@ export const secretsIn = (token: Uint8Array): readonly bigint[] =>
 
 export function verifyToken(bytes: Uint8Array): boolean {
   const [key, job] = [toHex(sha256(bytes)), decodeJob(bytes)];
-  const verdict = verdicts.get(key) ?? (job?.shape === "small" && isSatisfied(SHAPES.small, { ...job, secrets: secretsIn(job.proof) }));
+  const verdict = verdicts.get(key) ?? (job?.shape === "small" && isSatisfied(job, { ...job, secrets: secretsIn(job.proof) }));
   verdicts.set(key, verdict);
   return verdict;
 }

@@ -1,9 +1,10 @@
-/** A rollup on a simulated chain: owners who open, deposit and exit, and an operator whose batches are honest and cheating in turn. On real
+/** A rollup on a simulated chain: owners who open, deposit and exit, and an operator whose batches are honest and cheating in turn. If the
+ *  scenario has version 1, the venue retires it near the end. On real
  *  nodes, `testnet --private-transfers` and the chaos scenario of ZK13 take its place. */
 
-import { tagOf } from "../../../crypto/validity/accounts.ts";
+import { blindingOf, tagOf, unmaskBalance } from "../../../crypto/validity/accounts.ts";
 import type { Ledger } from "../../../ledger/ledger.ts";
-import type { WorkloadKeys } from "../../../simulator/modules/declared.ts";
+import { choicesOf, type WorkloadKeys } from "../../../simulator/modules/declared.ts";
 import { createStream, type Stream } from "../../../simulator/trace/streams.ts";
 import { type Actor, actorOf, feeOf, SECOND_ASSET } from "../../../simulator/workload/genesis.ts";
 import type { SimulatedNodes, TrafficContext } from "../../../simulator/workload/module_traffic.ts";
@@ -27,6 +28,8 @@ export const PARAMETERS = { accountFee: 5n, proofEveryMs: 100, exitMs: 1_200 };
 /** Above the numbers of all other clients. */
 const FIRST_CLIENT = 12_200;
 const OWNERS = 6;
+/** As a share of the run. */
+const RETIRED_AFTER = 0.7;
 const PAUSE_US_MAX = { venue: 300_000, operator: 80_000, owner: 900_000 };
 
 /** The operator, and then the owners. */
@@ -45,7 +48,7 @@ export class PrivateTraffic {
   readonly #signed: Means["signed"] = new Map();
   #clients = 0;
   #batches = 0;
-  #isAnnounced = false;
+  readonly #announced = new Set<"create" | "retire">();
 
   constructor(context: TrafficContext, nodes: SimulatedNodes) {
     this.#context = context;
@@ -56,14 +59,14 @@ export class PrivateTraffic {
 
   start(): void {
     const [[operator, ...owners], [first, second]] = [this.#actors as [Actor, ...Actor[]], peopleOf(this.#context) as [Actor, Actor]];
-    this.#repeat(first, PAUSE_US_MAX.venue, (ledger) => this.#announce(ledger, operator));
+    this.#repeat(first, PAUSE_US_MAX.venue, (ledger, atUs) => this.#announce(ledger, operator, atUs));
     this.#repeat(second, PAUSE_US_MAX.venue, (ledger) => this.#approve(ledger));
     this.#repeat(operator, PAUSE_US_MAX.operator, (ledger) => this.#settle(ledger));
     for (const owner of owners) this.#repeat(owner, PAUSE_US_MAX.owner, (ledger) => this.#act(ledger, owner));
   }
 
   /** One transaction after the other, each from the state of the node that is furthest ahead. */
-  #repeat(actor: Actor, pauseUsMax: number, draw: (ledger: Ledger) => readonly Operation[]): void {
+  #repeat(actor: Actor, pauseUsMax: number, draw: (ledger: Ledger, atUs: number) => readonly Operation[]): void {
     const [{ traffic, scenario, endsAtUs }, client] = [this.#context, FIRST_CLIENT + this.#clients++];
     const schedule = (afterUs: number): void => {
       const atUs = afterUs + this.#stream.between(1, pauseUsMax);
@@ -71,7 +74,7 @@ export class PrivateTraffic {
       traffic.simulatedClient.later(atUs, () => {
         const ledgers = this.#nodes.keys.flatMap((_, node) => (this.#nodes.applicationOf(node) as Ledger | undefined) ?? []);
         const [ledger] = ledgers.sort((left, right) => right.height - left.height);
-        const slots = ledger === undefined ? [] : draw(ledger);
+        const slots = ledger === undefined ? [] : draw(ledger, atUs);
         if (slots.length === 0) return schedule(atUs);
         // With congestion fees, the fixed fee is soon too low.
         const feeMax = BigInt((namesModule(scenario, "fees") ? 20 : 1) * feeOf(traffic.gasOf(slots)));
@@ -88,10 +91,18 @@ export class PrivateTraffic {
     return viewOf(ledger)?.rollups.find(({ operator }) => operator === this.#actors[0]?.account);
   }
 
-  #announce(ledger: Ledger, { account: operator }: Actor): readonly Operation[] {
-    if (this.#isAnnounced || viewOf(ledger) === undefined) return [];
-    this.#isAnnounced = true;
-    return slotsOf(venue, "announce", announcementOf(validity, "create", { operator, asset: SECOND_ASSET, shape: "small" }));
+  #announce(ledger: Ledger, { account: operator }: Actor, atUs: number): readonly Operation[] {
+    const [{ scenario, endsAtUs }, { rollup } = { rollup: 0 }] = [this.#context, this.#rollupIn(ledger)];
+    const hasFirst = choicesOf(scenario.modules).some(({ name, version }) => name === validity.name && version === 1);
+    const step = rollup > 0 && hasFirst && atUs > RETIRED_AFTER * endsAtUs() ? "retire" : "create";
+    if (this.#announced.has(step) || viewOf(ledger) === undefined) return [];
+    this.#announced.add(step);
+    const terms = { operator, asset: SECOND_ASSET, shape: "small" } as const;
+    return slotsOf(
+      venue,
+      "announce",
+      step === "create" ? announcementOf(validity, step, terms) : announcementOf(validity, step, { rollup }),
+    );
   }
 
   #approve({ modules }: Ledger): readonly Operation[] {
@@ -103,7 +114,7 @@ export class PrivateTraffic {
   #act(ledger: Ledger, actor: Actor): readonly Operation[] {
     const [stream, { rollup, accounts = [] } = {} as Partial<RollupView>] = [this.#stream, this.#rollupIn(ledger)];
     if (rollup === undefined) return [];
-    const { account } = accounts.find((each) => each.account.owner === actor.account) ?? {};
+    const { account, commitment } = accounts.find((each) => each.account.owner === actor.account) ?? {};
     const deposit = slotsOf(validity, "deposit", { rollup, amount: BigInt(stream.pick([0, 7, 5_000, 10 ** 9])) });
     if (account === undefined) {
       const key = numberOfBytes(stream.bytes(31));
@@ -111,8 +122,12 @@ export class PrivateTraffic {
       return [...slotsOf(validity, "open", { rollup, tag: tagOf(key), keyNonce: 0n }), ...deposit];
     }
     const key = (this.#keys.get(account.tag) ?? 0n) + (stream.chance(0.25) ? 1n : 0n);
-    if (stream.chance(account.isExiting ? 0.6 : 0.05)) return slotsOf(validity, "claim", { rollup, key: hexOfElement(key) });
-    return stream.chance(0.12) ? slotsOf(validity, "exit", { rollup }) : deposit;
+    if (!stream.chance(account.isExiting ? 0.6 : 0.05)) return stream.chance(0.12) ? slotsOf(validity, "exit", { rollup }) : deposit;
+    // Now and then in the way that is not this account's.
+    const showsKey = viewOf(ledger)?.version === 1 || (commitment === undefined) !== stream.chance(0.2);
+    if (showsKey) return slotsOf(validity, "claim", { rollup, key: hexOfElement(key) });
+    const balance = unmaskBalance(this.#keys.get(account.tag) ?? 0n, account) + (stream.chance(0.15) ? 1n : 0n);
+    return slotsOf(validity, "claimBalance", { rollup, balance, blinding: hexOfElement(blindingOf({ key, salt: account.salt })) });
   }
 
   #settle(ledger: Ledger): readonly Operation[] {
@@ -123,7 +138,7 @@ export class PrivateTraffic {
       return isSkipped ? [] : [{ id, account, key, sign: actor.sign }];
     });
     if (view === undefined || known === undefined || known.length < 2) return [];
-    const scope = { chainId: this.#context.traffic.chainId, rollup: view.rollup, shape: view.shape };
+    const scope = { ...view, chainId: this.#context.traffic.chainId, version: viewOf(ledger)?.version ?? 1 };
     const owners = stream.shuffled(known).slice(0, stream.pick([2, 3, 4, 4]));
     const means = { scope, stream, owners, signed: this.#signed, nowMs: viewOf(ledger)?.clock.timeMs ?? 0 };
     const count = this.#batches++;

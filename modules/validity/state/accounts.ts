@@ -1,12 +1,12 @@
-/** What owners do without the operator. ZK5 they open accounts and deposit. ZK8 they exit. */
+/** What owners do without the operator. ZK5 they open accounts and deposit. ZK8, ZK16 they exit. */
 
-import { tagOf, unmaskBalance } from "../../../crypto/validity/accounts.ts";
+import { commitmentOf, tagOf, unmaskBalance } from "../../../crypto/validity/accounts.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import { disputeTimeOf } from "../../../types/modules/dispute_time.ts";
 import { elementOfHex, isElement, ZERO_HEX } from "../../../types/validity/elements.ts";
 import { BALANCE_LIMIT, ID_MAX } from "../../../types/validity/shapes.ts";
 import { ADMISSION_NONCE, PUBLIC_IDS, type RollupRecord } from "../../../types/validity/validity.ts";
-import type { Context, Input } from "./context.ts";
+import { type Context, type Input, versionOf } from "./context.ts";
 
 /** ZK14: in `owners`, an admission stands under its rollup's number plus this, where no wallet looks. */
 const ADMISSIONS = 2 ** 31;
@@ -71,17 +71,43 @@ export function requestExit(context: Context, { rollup }: Input<"exit">) {
 }
 
 export function claim(context: Context, { rollup, key }: Input<"claim">) {
-  const { tables, bank, emit } = context;
-  const own = findOwn(context, rollup);
+  const own = findLeaving(context, rollup);
   if (typeof own === "string") return own;
-  const { record, id, account } = own;
-  if (!account.isExiting) return "notExiting";
-  if (disputeTimeOf(tables.clock) < account.exitAtMs) return "exitTooEarly";
+  const { id, account } = own;
   if (!isElement(key)) return "badElement";
+  // ZK16: no program should work by publishing a key that it could keep.
+  if (versionOf(context) > 1 && context.tables.commitments.has({ rollup, id })) return "hasCommitment";
   // No batch has named an account without a mask, so a wrong tag traps no deposit.
   const isMasked = account.salt !== 0n;
   if (isMasked && tagOf(elementOfHex(key)) !== account.tag) return "wrongKey";
-  const amount = account.waiting + (isMasked ? unmaskBalance(elementOfHex(key), account) : 0n);
+  return payOut(context, own, isMasked ? unmaskBalance(elementOfHex(key), account) : 0n);
+}
+
+export function claimBalance(context: Context, { rollup, balance, blinding }: Input<"claimBalance">) {
+  const own = findLeaving(context, rollup);
+  if (typeof own === "string") return own;
+  const { id, account } = own;
+  if (!isElement(blinding)) return "badElement";
+  if (account.salt === 0n) return balance === 0n ? payOut(context, own, 0n) : "wrongOpening";
+  const stored = context.tables.commitments.get({ rollup, id });
+  if (stored === undefined) return "noCommitment";
+  if (commitmentOf({ balance, blinding: elementOfHex(blinding) }) !== stored.commitment) return "wrongOpening";
+  context.tables.commitments.delete({ rollup, id });
+  return payOut(context, own, balance);
+}
+
+function findLeaving(context: Context, rollup: number) {
+  const own = findOwn(context, rollup);
+  if (typeof own === "string") return own;
+  if (!own.account.isExiting) return "notExiting";
+  if (disputeTimeOf(context.tables.clock) < own.account.exitAtMs) return "exitTooEarly";
+  return own;
+}
+
+/** Pays the balance and the waiting deposits, and closes the account. */
+function payOut({ tables, bank, emit }: Context, own: Exclude<ReturnType<typeof findOwn>, string>, balance: bigint) {
+  const { rollup, record, id, account } = own;
+  const amount = account.waiting + balance;
   if (amount > record.escrow) return "escrowTooSmall";
   const { owner } = account;
   bank.pay({ to: owner, amount, asset: record.asset });
@@ -97,5 +123,5 @@ function findOwn({ tables, sender }: Context, rollup: number) {
   if (record === undefined) return "rollupNotFound";
   const id = tables.owners.get({ rollup, owner: sender.id })?.id ?? 0;
   const account = tables.accounts.get({ rollup, id });
-  return account === undefined ? "noAccount" : { record, id, account };
+  return account === undefined ? "noAccount" : { rollup, record, id, account };
 }

@@ -1,8 +1,16 @@
 /** What the handlers of validity share. */
 
 import type { ModuleContext, ValuesOf } from "../../../ledger/modules/interface.ts";
+import type { Version } from "../../../types/validity/shapes.ts";
+import { ROLLUP_NUMBER_MAX } from "../../../types/validity/validity.ts";
 import type { VenueService } from "../../venue/state/service.ts";
 import type { validity } from "../api.ts";
 
+/** Version 1 has the same context, without what version 2 has added. */
 export type Context = ModuleContext<typeof validity> & { readonly venue: VenueService };
 export type Input<Name extends keyof typeof validity.operations> = ValuesOf<(typeof validity.operations)[Name]>;
+
+export const versionOf = ({ api }: Context): Version => api.version as Version;
+
+export const rollupsOf = ({ tables }: Context) =>
+  tables.rollups.list({ limit: ROLLUP_NUMBER_MAX }).entries.map(({ key, value }) => ({ ...key, ...value }));

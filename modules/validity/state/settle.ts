@@ -5,9 +5,8 @@ import { encodeJob, inputsOf } from "../../../crypto/validity/statement.ts";
 import { fromHex } from "../../../types/bytes.ts";
 import { disputeTimeOf } from "../../../types/modules/dispute_time.ts";
 import { decodeBatch, type Place, sheetSigningBytes } from "../../../types/validity/batch.ts";
-import { SHAPES } from "../../../types/validity/shapes.ts";
-import type { AccountRecord } from "../../../types/validity/validity.ts";
-import type { Context, Input } from "./context.ts";
+import { type AccountRecord, proofIntervalOf } from "../../../types/validity/validity.ts";
+import { type Context, type Input, rollupsOf, versionOf } from "./context.ts";
 
 type CheckedPlace = Place & { readonly account: AccountRecord };
 
@@ -16,12 +15,15 @@ export function settle(context: Context, { rollup, number, batch: bytes }: Input
   const record = tables.rollups.get({ rollup });
   if (record === undefined) return "rollupNotFound";
   if (record.operator !== context.sender.id) return "notOperator";
-  if (record.isRetired) return "rollupRetired";
+  const scope = { chainId, rollup, shape: record.shape, version: versionOf(context), isRetired: record.isRetired };
+  // ZK17: from version 2 on, the circuit lets a retired rollup settle all but transfers.
+  if (record.isRetired && scope.version === 1) return "rollupRetired";
   if (number !== record.batches + 1) return "staleBatch";
   // ZK9: one proof in a block, whatever the parameter says.
   const everyMs = Math.max(parameters.proofEveryMs, context.changes.listedProofs ? 1 : 0);
-  if (record.triedAtMs !== 0 && block.timeMs < record.triedAtMs + everyMs) return "tooSoon";
-  const batch = decodeBatch(SHAPES[record.shape], bytes);
+  const intervalMs = proofIntervalOf(everyMs, record, () => rollupsOf(context));
+  if (record.triedAtMs !== 0 && block.timeMs < record.triedAtMs + intervalMs) return "tooSoon";
+  const batch = decodeBatch(scope, bytes);
   if (batch === undefined) return "badBatch";
   const places: CheckedPlace[] = [];
   for (const place of batch.places) {
@@ -32,8 +34,7 @@ export function settle(context: Context, { rollup, number, batch: bytes }: Input
   // ZK10: whatever a proof says, a rollup never pays out another's money.
   if (places.reduce((sum, { sheet }) => sum + (sheet?.withdrawal ?? 0n), 0n) > record.escrow) return "escrowTooSmall";
   const charge = (): void => tables.rollups.put({ rollup }, { ...(tables.rollups.get({ rollup }) ?? record), triedAtMs: block.timeMs });
-  const inputs = inputsOf({ chainId, rollup, shape: record.shape }, places);
-  const job = encodeJob({ shape: record.shape, inputs, proof: batch.proof });
+  const job = encodeJob({ ...scope, inputs: inputsOf(scope, places), proof: batch.proof });
   if (!context.isProven(job, charge)) return "badProof";
   const paid = places.reduce((sum, place) => sum + applyPlace(context, { rollup, asset: record.asset }, place), 0n);
   tables.rollups.put({ rollup }, { ...record, triedAtMs: block.timeMs, batches: number, escrow: record.escrow - paid });
@@ -55,13 +56,14 @@ function checkPlace(context: Context, rollup: number, place: Place) {
 
 /** Returns what has left the escrow. */
 function applyPlace(context: Context, { rollup, asset }: { readonly rollup: number; readonly asset: number }, place: CheckedPlace): bigint {
-  const { id, account, value, salt, absorbed, sheet } = place;
+  const { id, account, value, salt, commitment, absorbed, sheet } = place;
   const [{ owner, lastSheet: previous }, amount] = [account, sheet?.withdrawal ?? 0n];
   // An owner who closes the receiving account must not spoil everybody's proof.
   const isPaid = context.bank.tryPay({ to: owner, amount, asset }) === "ok";
   const waiting = account.waiting - absorbed + (isPaid ? 0n : amount);
   const lastSheet = sheet === undefined ? previous : linkOf({ chainId: context.chainId, rollup, id }, { ...sheet, previous });
   context.tables.accounts.put({ rollup, id }, { ...account, value, salt, waiting, lastSheet });
+  if (commitment !== undefined) context.tables.commitments.put({ rollup, id }, { commitment });
   if (amount > 0n) context.emit.withdrawn({ rollup, id, owner, amount, isPaid });
   return isPaid ? amount : 0n;
 }

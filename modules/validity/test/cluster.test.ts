@@ -28,6 +28,10 @@ t.test("ZK13: activated by a plan, a rollup equals its model through a state syn
   t.equal(verdicts.size, 2, "true and false tokens were verified");
 });
 
+t.test("ZK19: a rollup equals its model through an upgrade from version 1 and a retirement", async (t) => {
+  t.equal(runScenario(findScenario("validity_upgrade").scenario, { modules }).violation, undefined);
+});
+
 t.test("the testnet's options choose the shape, and refuse what cannot run", async (t) => {
   const plan = (values) => testnet.plan(values, { application: "ledger", kept: undefined });
   t.equal(plan({}), undefined);

@@ -2,20 +2,22 @@
 
 import { createHash } from "node:crypto";
 import { type Arithmetic, constrain, inputCountOf, secretCountOf } from "../../../crypto/validity/circuit.ts";
-import { SHAPES, type ShapeName } from "../../../types/validity/shapes.ts";
+import { type Circuit, SHAPES } from "../../../types/validity/shapes.ts";
 import { O1JS_VERSION } from "../node/kimchi/library.ts";
 
 /** The hash of the key, the library's version, the shape, and each operation of the circuit with its operands. */
-export function derivationOf(name: ShapeName, key: Uint8Array): string {
-  const shape = SHAPES[name];
+export function derivationOf(circuit: Circuit, key: Uint8Array): string {
+  const shape = SHAPES[circuit.shape];
   const hash = createHash("sha256").update(key).update(`${O1JS_VERSION} ${shape.rowsLog2}\n`);
   let variables = 0;
   const record = (operation: string, ...operands: readonly unknown[]): number => {
     hash.update(`${operation} ${operands.join()}\n`);
     return variables++;
   };
-  const field = new Proxy({}, { get: (_, operation: string) => record.bind(undefined, operation) }) as Arithmetic<number>;
+  const hashPair = (...operands: readonly unknown[]) => [record("hashPair", ...operands), record("second")];
+  const get = (_: object, operation: string) => (operation === "hashPair" ? hashPair : record.bind(undefined, operation));
+  const field = new Proxy({}, { get }) as Arithmetic<number>;
   const declare = (kind: string, length: number): number[] => Array.from({ length }, () => record(kind));
-  constrain(field, shape, { inputs: declare("input", inputCountOf(shape)), secrets: declare("secret", secretCountOf(shape)) });
+  constrain(field, circuit, { inputs: declare("input", inputCountOf(circuit)), secrets: declare("secret", secretCountOf(shape)) });
   return hash.digest("hex");
 }

@@ -43,7 +43,10 @@ t.test("ZK9: an operator tries one proof in a block, also if proofEveryMs is 0",
     [1, "tooSoon"],
   ]) {
     const { operator, sendAll } = openWorld({ opened: 1, revision, parameters: { ...PARAMETERS, proofEveryMs: 0 } });
-    const batch = encodeBatch({ places: [{ id: 1, value: tagOf(1n), salt: 1n, absorbed: 0n }], proof: new Uint8Array(5_600) });
+    const batch = encodeBatch({
+      places: [{ id: 1, value: tagOf(1n), salt: 1n, commitment: tagOf(1n), absorbed: 0n }],
+      proof: new Uint8Array(5_600),
+    });
     const settling = [operator, slotsOf(validity, "settle", { rollup: 1, number: 1, batch })];
     t.same(sendAll([settling, settling]), ["badProof", second]);
   }

@@ -1,17 +1,18 @@
 /** Real proofs: the pinned keys are those of the circuit, and nothing but a true statement with its own proof passes. */
 
 import t from "tap";
+import { buildBatch } from "../../../crypto/validity/batch_builder.ts";
 import { exampleOf } from "../../../crypto/validity/example.ts";
 import { COORDINATE_MODULUS, decodeProof, encodeProof } from "../../../crypto/validity/proof_codec.ts";
 import { encodeJob, inputsOf } from "../../../crypto/validity/statement.ts";
 import { OWN_RUNTIME } from "../../../node/command/runtimes.ts";
 import { createStream } from "../../../simulator/trace/streams.ts";
 import { bytesOfElement, numberOfBytes, reduce } from "../../../types/validity/elements.ts";
-import { MODULUS, SHAPE_NAMES, SHAPES } from "../../../types/validity/shapes.ts";
+import { CIRCUITS, MODULUS, SHAPES } from "../../../types/validity/shapes.ts";
 import { findLibrary } from "../node/kimchi/library.ts";
 import { startProver } from "../node/kimchi/prover.ts";
 import { createVerifier, pinnedOf } from "../node/kimchi/verifier.ts";
-import { CHEATS, honestBatch } from "../sim/batches.ts";
+import { CHEATS, honestBatch, memberOf, sheetOf } from "../sim/batches.ts";
 import { derivationOf } from "./derivation.ts";
 import { DERIVATIONS } from "./pinned_derivations.ts";
 import { openWorld } from "./world.ts";
@@ -22,12 +23,13 @@ const skip = findLibrary() === undefined && "o1js is not installed";
 const onNodeOnly = skip || (OWN_RUNTIME !== "node" && "it runs on Node");
 const verifyJob = skip ? undefined : await createVerifier();
 const verify = (job) => verifyJob(encodeJob(job));
-const storedOf = (shape) => ({ shape, inputs: exampleOf(shape).inputs, proof: pinnedOf(shape).proof });
+const storedOf = (circuit) => ({ ...circuit, inputs: exampleOf(circuit).inputs, proof: pinnedOf(circuit).proof });
+const SMALL = { shape: "small", version: 2 };
 
-t.test("ZK1, ZK7: the small circuit has the pinned key, proves honest batches, and no cheat", { skip }, async (t) => {
+t.test("ZK1, ZK7, ZK15, ZK17: the small circuit has the pinned key, proves honest batches, and no cheat", { skip }, async (t) => {
   const prover = startProver("small");
   t.teardown(() => prover.stop());
-  t.same(await prover.key, pinnedOf("small").key);
+  t.same(await prover.key, pinnedOf(SMALL).key);
   const world = openWorld({ verifyProof: verifyJob, isModelled: false });
   for (const named of [world.people.slice(0, 2), undefined]) {
     const batch = honestBatch(world.means(named));
@@ -35,18 +37,39 @@ t.test("ZK1, ZK7: the small circuit has the pinned key, proves honest batches, a
     t.equal(world.settle(batch, { proof: await prover.prove(batch) }), "ok");
   }
   world.send(world.people[0], "deposit", { amount: 100n });
-  for (const name of ["negativeAmount", "overdraft", "payeeOutside", "otherTransfers", "otherKey", "freeWithdrawal", "widePayee"]) {
+  const ofBalances = ["negativeAmount", "overdraft", "payeeOutside", "otherTransfers", "otherKey", "freeWithdrawal", "widePayee"];
+  for (const name of [...ofBalances, "richerCommitment", "otherBlinding"]) {
     const means = world.means();
     const { places, secrets } = CHEATS[name](means, ...means.owners);
     const stated = places.map((place) => ({ ...place, account: means.owners[place.id - 1].account }));
     await t.rejects(prover.prove({ inputs: inputsOf(means.scope, stated), secrets }), /do not satisfy/, name);
   }
+  const [ada] = world.people;
+  world.send(world.operator, "retire");
+  const means = world.means([ada]);
+  const [owner] = means.owners;
+  const batchOf = (transfers) => buildBatch(means.scope, [memberOf(means, owner, sheetOf(means, owner, transfers, { withdrawal: 5n }))]);
+  await t.rejects(prover.prove(batchOf([{ payee: 1, amount: 1n }])), /do not satisfy/, "a transfer in a retired rollup");
+  const withdrawing = batchOf([]);
+  t.equal(world.settle(withdrawing, { proof: await prover.prove(withdrawing) }), "ok");
+  world.send(ada, "exit");
+  world.passExitDelay();
+  t.equal(world.send(ada, "claimBalance", world.openingOf(ada)), "ok");
   await prover.stop();
-  await t.rejects(prover.prove(exampleOf("small")), /the prover has ended/);
+  await t.rejects(prover.prove(exampleOf(SMALL)), /the prover has ended/);
+});
+
+t.test("ZK19: version 1 has its released key, and its prover goes on after an upgrade", { skip: onNodeOnly }, async (t) => {
+  const prover = startProver("small", { version: 1 });
+  t.teardown(() => prover.stop());
+  t.same(await prover.key, pinnedOf({ ...SMALL, version: 1 }).key);
+  const world = openWorld({ verifyProof: verifyJob, isModelled: false, version: 1 });
+  const settle = async (batch) => world.settle(batch, { proof: await prover.prove(batch) });
+  t.same([await settle(honestBatch(world.means())), world.upgrade(), await settle(honestBatch(world.means()))], ["ok", "ok", "ok"]);
 });
 
 t.test("ZK2: changing any point, scalar or input gives a plain refusal", { skip: onNodeOnly }, async (t) => {
-  const stored = storedOf("small");
+  const stored = storedOf(SMALL);
   const { points, scalars } = decodeProof(SHAPES.small, stored.proof);
   const negated = ({ x, y }) => ({ x, y: bytesOfElement(COORDINATE_MODULUS - numberOfBytes(y)) });
   const stream = createStream(1, "damage");
@@ -61,7 +84,7 @@ t.test("ZK2: changing any point, scalar or input gives a plain refusal", { skip:
     ...[...proofs, stream.bytes(stored.proof.length), stored.proof.subarray(1)].map((proof) => ({ ...stored, proof })),
     ...stored.inputs.flatMap((input, at) => [1n, MODULUS].map((added) => ({ ...stored, inputs: stored.inputs.with(at, input + added) }))),
   ];
-  t.same([points.length, scalars.length, stored.inputs.length], [43, 89, 29]);
+  t.same([points.length, scalars.length, stored.inputs.length], [43, 89, 38]);
   t.same([jobs.filter(verify).length, verify(stored)], [0, true]);
   t.same(
     [[], [0], [1, 2, 3], [9]].map((bytes) => verifyJob(Uint8Array.from(bytes))),
@@ -69,11 +92,12 @@ t.test("ZK2: changing any point, scalar or input gives a plain refusal", { skip:
   );
 });
 
-t.test("ZK1: the stored proof of 2,048 transfers holds, and for no other statement", { skip }, async (t) => {
-  const stored = storedOf("full");
-  t.same([stored, { ...stored, inputs: stored.inputs.with(-2, 1n) }].map(verify), [true, false]);
+t.test("ZK1: the stored proof of each circuit holds, and for no other statement", { skip }, async (t) => {
+  for (const stored of CIRCUITS.map(storedOf))
+    t.same([stored, { ...stored, inputs: stored.inputs.with(-2, 1n) }].map(verify), [true, false]);
 });
 
 t.test("ZK1: each pinned key was derived from the present constraints", async (t) => {
-  for (const shape of SHAPE_NAMES) t.equal(derivationOf(shape, pinnedOf(shape).key), DERIVATIONS[shape], "run pin_keys.ts");
+  for (const each of CIRCUITS)
+    t.equal(derivationOf(each, pinnedOf(each).key), DERIVATIONS[`${each.shape}${each.version}`], "run pin_keys.ts");
 });

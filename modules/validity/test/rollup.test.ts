@@ -20,7 +20,7 @@ import { defineModule } from "../../../types/modules/declaration.ts";
 import { buildTransaction, OPERATION_BYTES } from "../../../types/transactions/transaction.ts";
 import { decodeBatch, encodeBatch, sheetSigningBytes } from "../../../types/validity/batch.ts";
 import { bytesOfElement, elementOfHex, hexOfElement, numberOfBytes, ZERO_HEX } from "../../../types/validity/elements.ts";
-import { MODULUS, proofBytesOf, SHAPES } from "../../../types/validity/shapes.ts";
+import { MODULUS, proofBytesOf, SHAPES, VERSIONS } from "../../../types/validity/shapes.ts";
 import { slotsOf } from "../../oracles/sim/slots.ts";
 import { validity } from "../api.ts";
 import { node } from "../node/index.ts";
@@ -32,6 +32,8 @@ import { tokenOf } from "../sim/tokens.ts";
 import { state } from "../state/index.ts";
 import { ASSET, FUNDS, openWorld, PARAMETERS } from "./world.ts";
 
+const SMALL = { shape: "small", version: 2 };
+
 /** The first person has this sheet, and all of `named` are in the batch. */
 function paying(world, transfers, terms, named) {
   const means = world.means(named);
@@ -40,7 +42,10 @@ function paying(world, transfers, terms, named) {
 }
 
 t.test("ZK5, ZK6: a batch moves hidden balances and pays a withdrawal, while a deposit that came later waits", async (t) => {
-  const world = openWorld();
+  for (const version of VERSIONS) checkBatch(t, openWorld({ version }));
+});
+
+function checkBatch(t, world) {
   const [ada, bob, , , eve] = world.people;
   const batch = paying(world, [{ payee: 2, amount: 300n }], { withdrawal: 50n });
   t.equal(world.send(bob, "deposit", { amount: 7n }), "ok");
@@ -58,10 +63,14 @@ t.test("ZK5, ZK6: a batch moves hidden balances and pays a withdrawal, while a d
   );
   t.equal(world.send(ada, "deposit", { rollup: 2, amount: 1n }), "rollupNotFound");
   for (let round = 0; round < 5; round++) t.equal(world.settle(honestBatch(world.means())), "ok");
+}
+
+t.test("ZK6, ZK7, ZK13, ZK15: each way of cheating is refused, by the ledger and by the model", async (t) => {
+  checkCheats(t, openWorld(), {});
+  checkCheats(t, openWorld({ version: 1 }), { richerCommitment: "ok", otherBlinding: "ok" });
 });
 
-t.test("ZK6, ZK7, ZK13: each way of cheating is refused, by the ledger and by the model", async (t) => {
-  const world = openWorld();
+function checkCheats(t, world, harmless) {
   const means = world.means();
   means.signed.set(1, sheetOf(means, means.owners[0], [{ payee: 2, amount: 1n }]));
   t.equal(
@@ -79,13 +88,14 @@ t.test("ZK6, ZK7, ZK13: each way of cheating is refused, by the ledger and by th
     otherSigner: "badSignature",
     absorbsTooMuch: "staleBatch",
     twice: "badBatch",
+    ...harmless,
   };
   for (const [name, cheat] of Object.entries(CHEATS)) {
     const fresh = world.means();
     t.equal(world.settle(cheat(fresh, ...fresh.owners)), others[name] ?? "badProof", name);
   }
   t.same(world.people.slice(0, 4).map(world.balanceOf), [999n, 1_001n, 1_000n, 1_000n]);
-});
+}
 
 t.test("ZK6: a withdrawal to a closed account waits, and the batch holds", async (t) => {
   const world = openWorld();
@@ -100,14 +110,21 @@ t.test("ZK6: a withdrawal to a closed account waits, and the batch holds", async
 });
 
 t.test("ZK6: a batch has one encoding", async (t) => {
-  const batch = { ...exampleOf("small"), proof: new Uint8Array(proofBytesOf(SHAPES.small)) };
+  const batch = { ...exampleOf(SMALL), proof: new Uint8Array(proofBytesOf(SHAPES.small)) };
   const [bytes, [first, second]] = [encodeBatch(batch), batch.places];
-  t.same(encodeBatch(decodeBatch(SHAPES.small, bytes)), bytes);
+  t.same(encodeBatch(decodeBatch(SMALL, bytes)), bytes);
   const changed = (change) => [{ ...first, ...change }];
   const sheets = [{ hash: hexOfElement(MODULUS) }, { withdrawal: 2n ** 64n }].map((change) => ({ sheet: { ...first.sheet, ...change } }));
-  const singles = [{ id: 0 }, { salt: 0n }, { value: hexOfElement(MODULUS) }, ...sheets].map(changed);
+  const singles = [
+    { id: 0 },
+    { salt: 0n },
+    { value: hexOfElement(MODULUS) },
+    { commitment: hexOfElement(MODULUS) },
+    { commitment: undefined },
+    ...sheets,
+  ].map(changed);
   for (const places of [[], [second, first], [...batch.places, { ...first, id: 9 }], ...singles])
-    t.equal(decodeBatch(SHAPES.small, encodeBatch({ ...batch, places })), undefined);
+    t.equal(decodeBatch(SMALL, encodeBatch({ ...batch, places })), undefined);
   for (const bad of [
     bytes.subarray(1),
     bytes.subarray(0, -1),
@@ -116,21 +133,22 @@ t.test("ZK6: a batch has one encoding", async (t) => {
     bytes.with(3, 1),
     new Uint8Array(0),
   ])
-    t.equal(decodeBatch(SHAPES.small, bad), undefined);
+    t.equal(decodeBatch(SMALL, bad), undefined);
 });
 
 t.test("ZK7: the challenge covers the chain, the rollup and every other input", async (t) => {
-  const [{ places, inputs, secrets }, scope] = [exampleOf("small"), { chainId: ZERO_HEX, rollup: 1, shape: "small" }];
-  t.ok(isSatisfied(SHAPES.small, { inputs, secrets }));
+  const [{ places, inputs, secrets }, scope] = [exampleOf(SMALL), { ...SMALL, chainId: ZERO_HEX, rollup: 1 }];
+  t.ok(isSatisfied(SMALL, { inputs, secrets }));
   const [one, challenges] = [hexOfElement(1n), [inputs.at(-1)]];
   for (const [at, place] of places.entries()) {
     const old = [{ tag: one }, { value: one }, { salt: 99n }].map((change) => ({ account: { ...place.account, ...change } }));
     const sheets = [{ hash: one }, { withdrawal: 50n }].map((change) => ({ sheet: { ...place.sheet, ...change } }));
-    for (const change of [{ id: 99 }, { value: one }, { salt: 1n }, { absorbed: 1n }, ...old, ...sheets])
+    for (const change of [{ id: 99 }, { value: one }, { salt: 1n }, { commitment: one }, { absorbed: 1n }, ...old, ...sheets])
       challenges.push(inputsOf(scope, places.with(at, { ...place, ...change })).at(-1));
   }
-  for (const change of [{ rollup: 2 }, { chainId: one }]) challenges.push(inputsOf({ ...scope, ...change }, places).at(-1));
-  t.equal(new Set(challenges).size, 1 + 4 * 9 + 2);
+  for (const change of [{ rollup: 2 }, { chainId: one }, { isRetired: true }])
+    challenges.push(inputsOf({ ...scope, ...change }, places).at(-1));
+  t.equal(new Set(challenges).size, 1 + 4 * 10 + 3);
 });
 
 t.test("ZK7: Poseidon gives what o1js gives", async (t) => {
@@ -153,11 +171,12 @@ t.test("ZK8: a claim stands alone, so a call opens no account", async (t) => {
   t.same([world.sendSlots(eve, slotsOf(api, "call", {})), codes], ["ok", [validity.errors.needsKey.code]]);
   t.equal(world.sendSlots(eve, operations), "ok");
   const claim = slotsOf(validity, "claim", { rollup: 1, key: hexOfElement(ada.key) });
-  t.same([world.sendSlots(ada, [...claim, ...claim]), world.sendSlots(ada, claim)], ["vetoed", "notExiting"]);
+  for (const slots of [claim, slotsOf(validity, "claimBalance", { rollup: 1, ...world.openingOf(ada) })])
+    t.same([world.sendSlots(ada, [...slots, ...slots]), world.sendSlots(ada, slots)], ["vetoed", "notExiting"]);
 });
 
-t.test("ZK8: an exit waits in dispute time, ends batches for the account, and needs the key", async (t) => {
-  const world = openWorld();
+t.test("ZK8: an exit waits in dispute time, ends batches for the account, and in version 1 needs the key", async (t) => {
+  const world = openWorld({ version: 1 });
   const [ada, , , , eve] = world.people;
   const claim = (person, key = person.key) => world.send(person, "claim", { key: hexOfElement(key) });
   t.equal(world.send(eve, "open", { tag: hexOfElement(5n), keyNonce: 0n }), "ok");
@@ -174,24 +193,27 @@ t.test("ZK8: an exit waits in dispute time, ends batches for the account, and ne
   t.same([world.send(ada, "open", { tag: tagOf(1n), keyNonce: 0n }), world.ownerOf(ada).id], ["ok", 6]);
 });
 
-t.test("ZK9: the venue admits four rollups, a false proof uses up a try, and a retired rollup only lets owners out", async (t) => {
-  const world = openWorld();
-  const [{ operator }, [ada]] = [world, world.people];
-  const create = (by, asset = ASSET) => world.send(by, "create", { operator: ada.account, asset, shape: "full" });
-  t.same(
-    [create(ada), create(operator, 9), world.send(ada, "retire"), world.send(ada, "setUrl", { url: "x" })],
-    ["notApproved", "assetNotFound", "notApproved", "notOperator"],
-  );
-  t.same(
-    [2, 3, 4, 5].map(() => create(operator)),
-    ["ok", "ok", "ok", "tooManyRollups"],
-  );
-  const batch = paying(world, []);
-  t.equal(world.settle(batch, { proof: tokenOf({ secrets: [] }) }), "badProof");
-  t.same([world.settle(batch, { afterMs: PARAMETERS.proofEveryMs - 1 }), world.settle(batch, { afterMs: 1 })], ["tooSoon", "ok"]);
-  t.same([world.send(operator, "retire"), create(operator), world.send(ada, "exit")], ["ok", "ok", "ok"]);
-  t.same([world.settle(paying(world, [])), world.send(ada, "deposit", { amount: 1n })], ["rollupRetired", "rollupRetired"]);
-});
+t.test(
+  "ZK9: the venue admits four rollups, a false proof uses up a try, and in version 1 a retired rollup only lets owners out",
+  async (t) => {
+    const world = openWorld({ version: 1 });
+    const [{ operator }, [ada]] = [world, world.people];
+    const create = (by, asset = ASSET) => world.send(by, "create", { operator: ada.account, asset, shape: "full" });
+    t.same(
+      [create(ada), create(operator, 9), world.send(ada, "retire"), world.send(ada, "setUrl", { url: "x" })],
+      ["notApproved", "assetNotFound", "notApproved", "notOperator"],
+    );
+    t.same(
+      [2, 3, 4, 5].map(() => create(operator)),
+      ["ok", "ok", "ok", "tooManyRollups"],
+    );
+    const batch = paying(world, []);
+    t.equal(world.settle(batch, { proof: tokenOf({ secrets: [] }) }), "badProof");
+    t.same([world.settle(batch, { afterMs: PARAMETERS.proofEveryMs - 1 }), world.settle(batch, { afterMs: 1 })], ["tooSoon", "ok"]);
+    t.same([world.send(operator, "retire"), create(operator), world.send(ada, "exit")], ["ok", "ok", "ok"]);
+    t.same([world.settle(paying(world, [])), world.send(ada, "deposit", { amount: 1n })], ["rollupRetired", "rollupRetired"]);
+  },
+);
 
 t.test("ZK10: the escrow stays below 2^64, and bounds what even a broken proof takes out of a full batch", async (t) => {
   const world = openWorld({ people: 64, opened: 64, shape: "full", verifyProof: () => true });
@@ -202,6 +224,7 @@ t.test("ZK10: the escrow stays below 2^64, and bounds what even a broken proof t
       id: owner.id,
       value: ZERO_HEX,
       salt: 1n,
+      commitment: ZERO_HEX,
       absorbed: 0n,
       sheet: sheetOf(means, owner, [], { withdrawal }),
     }));
@@ -211,7 +234,7 @@ t.test("ZK10: the escrow stays below 2^64, and bounds what even a broken proof t
 });
 
 t.test("ZK2: the codec refuses every number that is not canonical, and every point off the curve", async (t) => {
-  const { proof } = pinnedOf("small");
+  const { proof } = pinnedOf(SMALL);
   const { points, scalars } = decodeProof(SHAPES.small, proof);
   t.same(encodeProof({ points, scalars }), proof);
   const plus = (bytes, added) => bytesOfElement(numberOfBytes(bytes) + added);
@@ -226,7 +249,7 @@ t.test("ZK2: the codec refuses every number that is not canonical, and every poi
     ...points.flatMap((point, at) => badPoints(point).map((bad) => encodeProof({ points: points.with(at, bad), scalars }))),
     ...scalars.map((_, at) => encodeProof({ points, scalars: scalars.with(at, bytesOfElement(MODULUS)) })),
     proof.subarray(1),
-    pinnedOf("full").proof,
+    pinnedOf({ ...SMALL, shape: "full" }).proof,
   ];
   t.equal(damaged.filter((bytes) => decodeProof(SHAPES.small, bytes) !== undefined).length, 0);
 });

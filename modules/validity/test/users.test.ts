@@ -89,7 +89,7 @@ t.test("private transfers on a testnet", { skip }, async (t) => {
     await t.rejects(ada.operate({ store: new Map() }), { reason: "badInput" });
     const resultOf = async (body) => (await (await honest(`${OPERATOR}/v1/sheets`, { method: "POST", body })).json()).result;
     const bodies = ["{", "x".repeat(20_000), JSON.stringify({ rollup: 1, id: 1, key: "01".repeat(32), payees: [] })];
-    t.same(await Promise.all(bodies.map(resultOf)), ["badRequest", "badRequest", "wrongKey"]);
+    t.same(await Promise.all(bodies.map(resultOf)), ["badRequest", "badRequest", "notSigned"]);
   });
 
   await t.test("ZK2, ZK12: a damaged proof ends no node, and the next one settles payments and a withdrawal", async (t) => {
@@ -108,7 +108,9 @@ t.test("private transfers on a testnet", { skip }, async (t) => {
   await t.test("ZK11: an operator that takes a sheet and denies it is not paid twice, and cannot slip in a sheet", async (t) => {
     const lying = (change) => async (url, init) => {
       const hasSheet = "sheet" in JSON.parse(Buffer.from(init.body).toString());
-      return Response.json(await change(await (await honest(url, init)).json(), hasSheet));
+      const response = await (await honest(url, init)).json();
+      if (response.result === "staleChallenge" || response.ids !== undefined) return Response.json(response);
+      return Response.json(await change(response, hasSheet));
     };
     const denying = lying((response, hasSheet) => (hasSheet ? { ...response, result: "conflict" } : response));
     await connect(3, denying).pay({ to: bobs, amount: "1" });
@@ -153,7 +155,7 @@ t.test("private transfers on a testnet", { skip }, async (t) => {
     await t.rejects(bob.pay({ to: evesId, amount: "5", waitMs: 1 }), { type: "unfinished", reason: "deadline" });
     const waiting = await bob.pay({ to: evesId, amount: "5", waitMs: 0 });
     t.same([await bob.outcome(waiting), await bob.outcome({ ...waiting, expiresAtMs: 1 })], ["pending", "void"]);
-    t.has(await bob.exit({ wait: true }), { stage: "exited", amount: "271831.182845" });
+    t.has(await bob.exit({ wait: true }), { stage: "exited", amount: "271831.182845", showsKey: false });
     await t.rejects(ada.pay({ to: bobs, amount: "1" }), { message: /has no account/ });
   });
 

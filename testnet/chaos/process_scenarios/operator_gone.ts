@@ -33,8 +33,9 @@ export const operatorGone: ProcessScenario = {
         isRollup(({ escrow }) => escrow === 0n),
       );
       const { summary, text = "" } = (await stage.concludeTraffic()).validity ?? {};
-      const { exits, conserved } = (summary ?? {}) as { readonly exits?: number; readonly conserved?: boolean };
+      const { exits, keysShown, conserved } = (summary ?? {}) as Readonly<Record<string, unknown>>;
       if (exits !== OWNERS || conserved !== true) throw new CommandFailure("crash", `ZK8: the exits have failed: ${text}`);
+      if (keysShown !== 0) throw new CommandFailure("crash", `ZK16: ${keysShown} exits have published a view key`);
       await stage.act(text, []);
       await stage.goOn();
     },

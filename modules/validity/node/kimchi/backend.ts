@@ -6,7 +6,7 @@ import { inputCountOf } from "../../../../crypto/validity/circuit.ts";
 import { elementAt, encodeProof, type Point, type ProofParts, pointsIn } from "../../../../crypto/validity/proof_codec.ts";
 import { concatBytes } from "../../../../types/bytes.ts";
 import { bytesOfElement } from "../../../../types/validity/elements.ts";
-import type { Shape } from "../../../../types/validity/shapes.ts";
+import { type Circuit, SHAPES, type Shape } from "../../../../types/validity/shapes.ts";
 import type { Library } from "./library.ts";
 
 export interface NativePoint extends Point {
@@ -99,30 +99,32 @@ export function nativeProofOf(backend: Backend, shape: Shape, parts: ProofParts,
 }
 
 /** A key is the circuit's commitments, those of the Lagrange polynomials of its public inputs, and the generator of its domain. */
-export function encodeKey(backend: Backend, shape: Shape, { evals, srs, domain }: VerifierIndex): Uint8Array {
-  const circuit = [...evals.sigma_comm, ...evals.coefficients_comm, ...GATE_COMMITMENTS.map((name) => evals[`${name}_comm`])];
-  const basis = Array.from({ length: inputCountOf(shape) }, (_, at) =>
-    backend.caml_fp_srs_lagrange_commitment(srs, 2 ** shape.rowsLog2, at),
+export function encodeKey(backend: Backend, circuit: Circuit, { evals, srs, domain }: VerifierIndex): Uint8Array {
+  const gates = [...evals.sigma_comm, ...evals.coefficients_comm, ...GATE_COMMITMENTS.map((name) => evals[`${name}_comm`])];
+  const basis = Array.from({ length: inputCountOf(circuit) }, (_, at) =>
+    backend.caml_fp_srs_lagrange_commitment(srs, 2 ** SHAPES[circuit.shape].rowsLog2, at),
   );
-  return encodeProof({ points: [...circuit, ...basis].flatMap(({ unshifted }) => unshifted), scalars: [domain.group_gen] });
+  return encodeProof({ points: [...gates, ...basis].flatMap(({ unshifted }) => unshifted), scalars: [domain.group_gen] });
 }
 
-/** It hashes the generators to the curve, which takes a second for the full shape. */
-export function verifierIndexOf(backend: Backend, shape: Shape, key: Uint8Array): VerifierIndex {
-  const [size, count] = [2 ** shape.rowsLog2, KEY_COMMITMENTS + inputCountOf(shape)];
+/** It hashes the generators to the curve, which takes a second for the full shape. Or it takes them from `larger`, an index of the same
+ *  shape with at least as many inputs. */
+export function verifierIndexOf(backend: Backend, circuit: Circuit, key: Uint8Array, larger?: VerifierIndex): VerifierIndex {
+  const shape = SHAPES[circuit.shape];
+  const [size, count] = [2 ** shape.rowsLog2, KEY_COMMITMENTS + inputCountOf(circuit)];
   const commitments = pointsIn(key, count).map((point) => new backend.WasmFpPolyComm([nativePointOf(point)]));
   const evals = {
     sigma_comm: commitments.splice(0, PERMUTED),
     coefficients_comm: commitments.splice(0, COLUMNS),
     ...Object.fromEntries(GATE_COMMITMENTS.map((name) => [`${name}_comm`, commitments.shift()])),
   } as unknown as VerifierIndex["evals"];
-  const srs = backend.caml_fp_srs_create_parallel(size);
+  const srs = larger?.srs ?? backend.caml_fp_srs_create_parallel(size);
   // A verifier reads only this start of the basis, and would otherwise compute all of it.
-  backend.caml_fp_srs_set_lagrange_basis(srs, size, commitments);
+  if (larger === undefined) backend.caml_fp_srs_set_lagrange_basis(srs, size, commitments);
   const index = {
     domain: { log_size_of_group: shape.rowsLog2, group_gen: elementAt(key, 2 * count) },
     max_poly_size: size,
-    public_: inputCountOf(shape),
+    public_: inputCountOf(circuit),
     prev_challenges: 0,
     srs,
     evals,

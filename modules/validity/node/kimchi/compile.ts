@@ -5,7 +5,7 @@ import { createRequire } from "node:module";
 import { type Arithmetic, type CircuitValues, constrain, inputCountOf, secretCountOf } from "../../../../crypto/validity/circuit.ts";
 import { encodeProof } from "../../../../crypto/validity/proof_codec.ts";
 import { assert } from "../../../../types/assert.ts";
-import type { Shape } from "../../../../types/validity/shapes.ts";
+import { type Circuit, SHAPES } from "../../../../types/validity/shapes.ts";
 import { encodeKey, loadBackend, type NativeProof, partsOfProof, type VerifierIndex } from "./backend.ts";
 import type { Library } from "./library.ts";
 
@@ -40,7 +40,8 @@ interface O1js {
   };
 }
 
-export async function compile(library: Library, shape: Shape): Promise<Compiled> {
+export async function compile(library: Library, circuit: Circuit): Promise<Compiled> {
+  const shape = SHAPES[circuit.shape];
   const o1js: O1js = createRequire(import.meta.url)(library.o1js);
   o1js.setBackend("native");
   const backend = loadBackend(library);
@@ -51,20 +52,20 @@ export async function compile(library: Library, shape: Shape): Promise<Compiled>
   backend.caml_fp_srs_create_parallel = () => createSrs(2 ** shape.rowsLog2);
   backend.caml_pasta_fp_plonk_verifier_index_create = (index) => (last.index = createIndex(index));
   backend.caml_pasta_fp_plonk_proof_create = (...parts) => (last.proof = createProof(...parts));
-  const circuit = o1js.Experimental.ZkFunction({
+  const program = o1js.Experimental.ZkFunction({
     name: "validity",
-    publicInputType: o1js.Provable.Array(o1js.Field, inputCountOf(shape)),
+    publicInputType: o1js.Provable.Array(o1js.Field, inputCountOf(circuit)),
     privateInputTypes: [o1js.Provable.Array(o1js.Field, secretCountOf(shape))],
-    main: (inputs: readonly Field[], secrets: readonly Field[]) => constrain(arithmeticOf(o1js), shape, { inputs, secrets }),
+    main: (inputs: readonly Field[], secrets: readonly Field[]) => constrain(arithmeticOf(o1js), circuit, { inputs, secrets }),
   });
-  await circuit.compile();
+  await program.compile();
   assert(last.index !== undefined, "compiling makes a verifier index");
   assert(last.index.domain.log_size_of_group === shape.rowsLog2, `the circuit has 2^${last.index.domain.log_size_of_group} rows`);
   return {
-    key: encodeKey(backend, shape, last.index),
+    key: encodeKey(backend, circuit, last.index),
     async prove({ inputs, secrets }) {
       const [known, hidden] = [inputs.map((value) => o1js.Field(value)), secrets.map((value) => o1js.Field(value))];
-      await circuit.prove(known, hidden);
+      await program.prove(known, hidden);
       assert(last.proof !== undefined, "proving makes a proof");
       return encodeProof(partsOfProof(last.proof));
     },
@@ -72,6 +73,10 @@ export async function compile(library: Library, shape: Shape): Promise<Compiled>
 }
 
 function arithmeticOf({ Field, Poseidon, Gadgets }: O1js): Arithmetic<Field> {
+  const hashPair: Arithmetic<Field>["hashPair"] = (purpose, inputs) => {
+    const [first, second] = Poseidon.update([Field(0n), Field(0n), Field(purpose)], inputs);
+    return [first, second];
+  };
   return {
     constant: (value) => Field(value),
     // Sealed, since o1js would otherwise keep a long sum as one expression and spend rows on it at each use.
@@ -80,7 +85,8 @@ function arithmeticOf({ Field, Poseidon, Gadgets }: O1js): Arithmetic<Field> {
     multiply: (left, right) => left.mul(right),
     divide: (dividend, divisor) => dividend.div(divisor),
     isNonzero: (value) => value.equals(0n).not().toField(),
-    hash: (purpose, inputs) => Poseidon.update([Field(0n), Field(0n), Field(purpose)], inputs)[0],
+    hash: (purpose, inputs) => hashPair(purpose, inputs)[0],
+    hashPair,
     requireEqual: (left, right) => left.assertEquals(right),
     requireWidth: (value, bits) => Gadgets.rangeCheckN(bits, value),
   };

@@ -4,12 +4,12 @@ import { spawn } from "node:child_process";
 import process from "node:process";
 import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
-import type { CircuitValues } from "../../../../crypto/validity/circuit.ts";
+import { type CircuitValues, inputCountOf } from "../../../../crypto/validity/circuit.ts";
 import { CommandFailure } from "../../../../node/command/failure.ts";
 import { moduleFile } from "../../../../node/command/module_file.ts";
 import { OWN_RUNTIME, scriptArgs } from "../../../../node/command/runtimes.ts";
 import { fromHex } from "../../../../types/bytes.ts";
-import type { ShapeName } from "../../../../types/validity/shapes.ts";
+import { type Circuit, LATEST_VERSION, type ShapeName, VERSIONS, type Version } from "../../../../types/validity/shapes.ts";
 import { requireLibrary } from "./library.ts";
 
 /** A process that proves batches of one shape. */
@@ -24,10 +24,28 @@ export interface Prover {
 const PROCESS_FILE = fileURLToPath(new URL(moduleFile("./prover_process.ts"), import.meta.url));
 const STDERR_LENGTH_MAX = 500;
 
-/** Starts compiling the circuit of private transfers. Throws if o1js is not installed. */
-export function startProver(shape: ShapeName): Prover {
+/** Starts compiling the circuit of private transfers. Throws if o1js is not installed. `version` is the module's, by default the latest.
+ *  Given values of another version, as after an upgrade, it compiles that circuit instead (ZK19). */
+export function startProver(shape: ShapeName, { version: first = LATEST_VERSION }: { readonly version?: Version } = {}): Prover {
   requireLibrary();
-  const child = spawn(process.execPath, scriptArgs(OWN_RUNTIME, PROCESS_FILE, [shape]), { stdio: "pipe", windowsHide: true });
+  let [version, running, isStopped] = [first, startProcess({ shape, version: first }), false];
+  return {
+    key: running.key,
+    async prove(values) {
+      const wanted = VERSIONS.find((each) => inputCountOf({ shape, version: each }) === values.inputs.length) ?? version;
+      if (wanted !== version) await running.stop();
+      if (wanted !== version && !isStopped) [version, running] = [wanted, startProcess({ shape, version: wanted })];
+      return running.prove(values);
+    },
+    stop() {
+      isStopped = true;
+      return running.stop();
+    },
+  };
+}
+
+function startProcess({ shape, version }: Circuit): Prover {
+  const child = spawn(process.execPath, scriptArgs(OWN_RUNTIME, PROCESS_FILE, [shape, `${version}`]), { stdio: "pipe", windowsHide: true });
   const lines = createInterface({ input: child.stdout })[Symbol.asyncIterator]();
   const ended = new Promise<unknown>((resolve) => child.on("close", (code, signal) => resolve(signal ?? code)).on("error", resolve));
   let stderr = "";

@@ -5,37 +5,46 @@ import { Buffer } from "node:buffer";
 import { exampleOf } from "../../../../crypto/validity/example.ts";
 import { decodeProof } from "../../../../crypto/validity/proof_codec.ts";
 import { decodeJob, type Job } from "../../../../crypto/validity/statement.ts";
-import { MODULUS, SHAPES, type ShapeName } from "../../../../types/validity/shapes.ts";
+import { type Circuit, MODULUS, SHAPES, type ShapeName, VERSIONS, type Version } from "../../../../types/validity/shapes.ts";
 import { loadBackend, nativeProofOf, type VerifierIndex, verifierIndexOf } from "./backend.ts";
 import { requireLibrary } from "./library.ts";
-import * as full from "./pinned_full.ts";
-import * as small from "./pinned_small.ts";
+import * as full1 from "./pinned/full_1.ts";
+import * as full2 from "./pinned/full_2.ts";
+import * as small1 from "./pinned/small_1.ts";
+import * as small2 from "./pinned/small_2.ts";
 
-const PINNED = { full, small };
+const PINNED = { 1: { full: full1, small: small1 }, 2: { full: full2, small: small2 } };
 
-/** The verification key of a shape, and a proof of its example. */
-export const pinnedOf = (shape: ShapeName): { readonly key: Uint8Array; readonly proof: Uint8Array } => ({
-  key: new Uint8Array(Buffer.from(PINNED[shape].KEY, "base64")),
-  proof: new Uint8Array(Buffer.from(PINNED[shape].PROOF, "base64")),
+/** The verification key of a circuit, and a proof of its example. */
+export const pinnedOf = ({ shape, version }: Circuit): { readonly key: Uint8Array; readonly proof: Uint8Array } => ({
+  key: new Uint8Array(Buffer.from(PINNED[version][shape].KEY, "base64")),
+  proof: new Uint8Array(Buffer.from(PINNED[version][shape].PROOF, "base64")),
 });
 
 /** Throws if o1js is missing, or does not work on this machine. The verifier throws only for a failure of the backend. */
 export function createVerifier(): Promise<(job: Uint8Array) => boolean> {
   const backend = loadBackend(requireLibrary());
   // Now, because a verdict that takes longer than execution may lag holds up new blocks.
-  const indexOf = (shape: ShapeName): VerifierIndex => verifierIndexOf(backend, SHAPES[shape], pinnedOf(shape).key);
-  const indices = { full: indexOf("full"), small: indexOf("small") };
+  const indicesOf = (shape: ShapeName): Record<Version, VerifierIndex> => {
+    const [first, second] = [{ shape, version: 1 } as const, { shape, version: 2 } as const];
+    const larger = verifierIndexOf(backend, second, pinnedOf(second).key);
+    return { 1: verifierIndexOf(backend, first, pinnedOf(first).key, larger), 2: larger };
+  };
+  const indices = { full: indicesOf("full"), small: indicesOf("small") };
 
-  function verify({ shape, inputs, proof }: Job): boolean {
+  function verify({ shape, version, inputs, proof }: Job): boolean {
     const parts = decodeProof(SHAPES[shape], proof);
     if (parts === undefined || inputs.some((input) => input >= MODULUS)) return false;
-    return backend.caml_pasta_fp_plonk_proof_verify(indices[shape], nativeProofOf(backend, SHAPES[shape], parts, inputs));
+    return backend.caml_pasta_fp_plonk_proof_verify(indices[shape][version], nativeProofOf(backend, SHAPES[shape], parts, inputs));
   }
 
   // A backend that gave wrong verdicts would take its node off the chain.
-  const stored = { shape: "small", inputs: exampleOf("small").inputs, proof: pinnedOf("small").proof } as const;
-  if (!verify(stored) || verify({ ...stored, inputs: stored.inputs.with(0, 0n) }))
-    throw new Error("the native backend of o1js gives a wrong verdict on the stored proof");
+  for (const version of VERSIONS) {
+    const circuit = { shape: "small", version } as const;
+    const stored = { ...circuit, inputs: exampleOf(circuit).inputs, proof: pinnedOf(circuit).proof };
+    if (!verify(stored) || verify({ ...stored, inputs: stored.inputs.with(0, 0n) }))
+      throw new Error("the native backend of o1js gives a wrong verdict on the stored proof");
+  }
   return Promise.resolve((bytes) => {
     const job = decodeJob(bytes);
     return job !== undefined && verify(job);

@@ -17,7 +17,7 @@ import type { FundedAccount } from "../../../../testnet/transactions.ts";
 import { SHAPES } from "../../../../types/validity/shapes.ts";
 import { pause } from "../../../oracles/node/reporter/source.ts";
 import { quantileOf, readValue } from "../../../oracles/sim/testnet/senders.ts";
-import { validity } from "../../api.ts";
+import { validity, validityV1 } from "../../api.ts";
 import type { PrivateSettings } from "./index.ts";
 import { type OperatorProcess, startOperatorProcess } from "./operator_process.ts";
 
@@ -29,6 +29,8 @@ export interface ValiditySummary {
   readonly proveMs: number | null;
   /** Owners who have left without the operator. */
   readonly exits: number;
+  /** Those of them who have published their view keys. */
+  readonly keysShown: number;
   /** Each owner has what the settled transfers give, in the rollup or after an exit, and the escrow is the sum of what is left. */
   readonly conserved: boolean;
 }
@@ -46,7 +48,14 @@ interface Run {
   readonly rollup: number;
   readonly owners: readonly Owner[];
   readonly operator: OperatorProcess;
-  readonly totals: { transfers: number; proofs: number; exits: number; transactions: number; readonly proveMs: number[] };
+  readonly totals: {
+    transfers: number;
+    proofs: number;
+    exits: number;
+    keysShown: number;
+    transactions: number;
+    readonly proveMs: number[];
+  };
 }
 
 const ASSET = FEE_ASSET + 1;
@@ -69,7 +78,7 @@ function clientOf({ targets }: ModuleContext, { account: id, seed }: FundedAccou
     deadlineMs: DEADLINE_MS,
     requestDeadlineMs: DEADLINE_MS / 4,
   };
-  return createClient(options).use(privateTransfers).use(validity);
+  return createClient(options).use(privateTransfers);
 }
 
 export async function startPrivateTransfers(settings: PrivateSettings, context: ModuleContext): Promise<ModuleRun> {
@@ -97,7 +106,7 @@ export async function startPrivateTransfers(settings: PrivateSettings, context: 
       owners.push(...(await Promise.all(clients.map((client) => enter(client, rollup)))));
     }
     await operator.next("ready");
-    const totals = { transfers: 0, proofs: 0, exits: 0, transactions: 2 + owners.length, proveMs: [] };
+    const totals = { transfers: 0, proofs: 0, exits: 0, keysShown: 0, transactions: 2 + owners.length, proveMs: [] };
     return keepPaying({ context, settings, rollup, owners, operator, totals }, cleanUp);
   } catch (error) {
     await cleanUp();
@@ -189,21 +198,24 @@ async function killAndExit(run: Run): Promise<void> {
   context.say("the operator is killed while it proves; every owner exits");
   const exits = await Promise.all(owners.map(({ client }) => client.private.exit({ rollup, wait: true })));
   totals.exits = exits.filter(({ stage }) => stage === "exited").length;
+  totals.keysShown = exits.filter(({ showsKey }) => showsKey).length;
 }
 
 async function summarize({ context, owners, rollup, totals }: Run): Promise<ModuleReport> {
-  const { transfers, proofs, exits } = totals;
+  const { transfers, proofs, exits, keysShown } = totals;
   const minHeight = context.finalHeight();
+  // A resumed network may have version 1.
+  const api = (await owners[0]?.client.private.rollups())?.[0]?.version === 1 ? validityV1 : validity;
   const held = await Promise.all(
     owners.map(async ({ client, units }) => {
-      const record = readValue(await client.validity.rollups.get({ rollup }, { minHeight }));
+      const record = readValue(await client.use(api).validity.rollups.get({ rollup }, { minHeight }));
       const inside = exits > 0 ? 0n : (await client.private.balance({ rollup })).units;
       return { inside, escrow: record?.escrow, isRight: inside + (await client.balance({ asset: ASSET })).units === units };
     }),
   );
   const sum = held.reduce((all, { inside }) => all + inside, 0n);
   const conserved = held.every(({ isRight, escrow }) => isRight && escrow === sum);
-  const summary: ValiditySummary = { transfers, proofs, proveMs: quantileOf(totals.proveMs, 0.5), exits, conserved };
+  const summary: ValiditySummary = { transfers, proofs, proveMs: quantileOf(totals.proveMs, 0.5), exits, keysShown, conserved };
   const text = `${transfers} transfers in ${proofs} proofs of ${summary.proveMs} ms, ${exits} exits, money ${conserved ? "" : "NOT "}conserved`;
   return { summary, text };
 }

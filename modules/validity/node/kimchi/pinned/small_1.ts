@@ -1,4 +1,4 @@
-/** ZK1: the small shape's verification key and a proof of its example, in base64. modules/validity/test/pin_keys.ts writes it. */
+/** ZK1: the small shape's verification key in version 1, and a proof of its example, in base64. It is released, and never changes. */
 
 export const KEY: string = `
 NpAe7Fz4BnSKQjsgC+J4HH8DWZz1yYIHP3ZLqS81nhfzIZcCbyKcrQ/uRMVsJIBxc9YpZFLtBYqKwtmgK4XuL6QRWzXQs6PAbXLTHE/SqOyr3h3B9qAyM/asa5EIo3ILUOIr8/m4

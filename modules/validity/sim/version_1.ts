@@ -1,0 +1,18 @@
+/** Version 1 in the simulator, for scenarios that name it. The workload is that of index.ts. */
+
+import type { ModuleSim } from "../../../simulator/module_sim.ts";
+import { choicesOf } from "../../../simulator/modules/declared.ts";
+import { validity } from "../api.ts";
+import { createFollower } from "./follower.ts";
+import { verifyToken } from "./tokens.ts";
+import { PARAMETERS } from "./traffic.ts";
+
+export const sim: ModuleSim = {
+  parameters: PARAMETERS,
+  verifyProof: verifyToken,
+  createFollower(context) {
+    // One follower has the models of both versions.
+    const hasLater = choicesOf(context.scenario.modules).some(({ name, version }) => name === validity.name && version !== 1);
+    return hasLater ? undefined : createFollower(context);
+  },
+};

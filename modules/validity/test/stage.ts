@@ -1,0 +1,140 @@
+/** The SDK's wallets and operator on the ledger of world.ts, in one thread. It records all that each party can see. A proof is random
+ *  bytes, which hold if the secrets that were handed to the prover satisfy the circuit. */
+
+import { Buffer } from "node:buffer";
+import { ClientError } from "../../../client/modules/errors.ts";
+import { privateTransfers } from "../../../client/validity/index.ts";
+import { isSatisfied } from "../../../crypto/validity/circuit.ts";
+import { decodeJob } from "../../../crypto/validity/statement.ts";
+import { createStream } from "../../../simulator/trace/streams.ts";
+import { toHex } from "../../../types/bytes.ts";
+import { proofBytesOf, SHAPES } from "../../../types/validity/shapes.ts";
+import { slotsOf } from "../../oracles/sim/slots.ts";
+import { validity } from "../api.ts";
+import { ASSET, openWorld, PARAMETERS } from "./world.ts";
+
+export const OPERATOR_URL = "https://operator.invalid";
+
+const idOf = (proof) => toHex(proof.subarray(0, 32));
+const mapValues = (record, map) => Object.fromEntries(Object.keys(record).map((name) => [name, map(name)]));
+
+/** `t` ends the operator. Random bytes are seeded until then. */
+export async function openStage(t, { version, people = 10 }) {
+  const [secrets, stream] = [new Map(), createStream(1, "proofs")];
+  function verifyProof(bytes) {
+    const job = decodeJob(bytes);
+    return isSatisfied(job, { inputs: job.inputs, secrets: secrets.get(idOf(job.proof)) });
+  }
+  const world = openWorld({ people, opened: 0, version, verifyProof, isModelled: false, revision: 1 });
+  const stage = { world, transactions: [], reads: [], requests: [], store: new Map(), events: [], operator: undefined, onRead: undefined };
+  let [random, ended, stopping] = [createStream(1, "stage"), Promise.resolve(), new AbortController()];
+  const { getRandomValues } = crypto;
+  crypto.getRandomValues = (array) => Object.assign(array, random.bytes(array.length));
+  const stop = () => Promise.all([stopping.abort(), ended]);
+  async function close() {
+    await stop();
+    crypto.getRandomValues = getRandomValues;
+  }
+  t.teardown(close);
+  const walletOf = (person) => privateTransfers.extend(...clientOf(stage, person));
+  const venue = walletOf(world.operator);
+
+  async function prove(values) {
+    const proof = stream.bytes(proofBytesOf(SHAPES.small));
+    secrets.set(idOf(proof), values.secrets);
+    return proof;
+  }
+
+  async function restart() {
+    await stop();
+    stage.operator = await venue.operate({ store: stage.store });
+    await stage.operator.setUrl(OPERATOR_URL);
+  }
+
+  /** Runs the operator until `isDone`. */
+  async function runUntil(isDone) {
+    stopping = new AbortController();
+    function onEvent(event) {
+      stage.events.push(event);
+      if (event.type === "failed" || isDone(event)) stopping.abort();
+    }
+    ended = stage.operator.run({ prover: { prove }, signal: stopping.signal, gatherMs: 0, onEvent });
+    await ended;
+    if (stage.events.at(-1).type === "failed") throw new Error(stage.events.at(-1).message);
+  }
+
+  await restart();
+  return Object.assign(stage, {
+    walletOf,
+    restart,
+    runUntil,
+    close,
+    /** So that a person has the same view key in each history. */
+    reseed(name) {
+      random = createStream(1, name);
+    },
+    /** Runs the operator until so many sheets are settled. */
+    settle(count = 1) {
+      let left = count;
+      return runUntil(({ type, sheets }) => {
+        if (type === "proving") left -= sheets;
+        return type === "settled" && left <= 0;
+      });
+    },
+    post: async (body) => (await stage.operator.fetch(new Request(`${OPERATOR_URL}/v1/sheets`, { method: "POST", body }))).json(),
+  });
+}
+
+/** What `extend` takes: a client and a session. */
+function clientOf(stage, person) {
+  const { world } = stage;
+  const { ledger } = world;
+  const answer = (value) => ({ ok: true, value });
+  const rpc = { account: async (key) => answer({ available: ledger.query("account", key).record?.available }) };
+  const client = {
+    account: person.account,
+    asset: async () => ({ asset: ASSET, symbol: "USD", decimals: 0 }),
+    chain: async () => ({ chainId: ledger.chainId, genesis: { parameters: { feeAsset: 1 } } }),
+    read: async (ask) => (await ask(rpc, async () => answer({ modules: ledger.modules.active.map(({ api }) => api) }))).value,
+    use: (api) => ({ validity: moduleOf(stage, api, person) }),
+    async send(operations) {
+      const slots = operations.flatMap((each) => (each.api ? slotsOf(each.api, each.name, each.input) : [each]));
+      const reason = world.sendSlots(person, slots, PARAMETERS.proofEveryMs);
+      for (const { name = "openAccount", input } of operations) stage.transactions.push({ sender: person.account, name, input });
+      if (reason !== "ok") throw new ClientError(reason, { type: "failed", reason, advice: "" });
+      return { height: ledger.height };
+    },
+  };
+  async function fetch(_, init) {
+    const body = Buffer.from(init.body).toString();
+    const response = await stage.post(body);
+    stage.requests.push({ sender: person.account, body, response });
+    return Response.json(response);
+  }
+  return [client, { signer: { id: person.account, sign: person.sign }, options: { fetch } }];
+}
+
+function moduleOf(stage, api, person) {
+  const { ledger, events } = stage.world;
+  async function read(name, key, pick) {
+    stage.reads.push({ sender: person.account, name, key });
+    await stage.onRead?.(name, key);
+    const active = ledger.modules.active.find((each) => each.api.id === validity.id);
+    if (active.api !== api) return { ok: false, reason: "otherDeclaration", advice: "" };
+    return { ok: true, value: pick(active), height: ledger.height };
+  }
+  const tableOf = (name) => {
+    const get = (key) => read(name, key, ({ tables }) => tables[name].get(key));
+    return { get, prove: get };
+  };
+  const pageOf = ({ owner }) => ({
+    events: events.filter(({ name, fields }) => name === "withdrawn" && fields.owner === owner).toReversed(),
+    fromHeight: 0,
+  });
+  return {
+    ...mapValues(api.tables, tableOf),
+    operations: mapValues(api.operations, (name) => (input) => ({ api, name, input })),
+    status: () => read("status", {}, (active) => active.query("status", {}).output),
+    events: { withdrawn: ({ where }) => read("withdrawn", where, () => pageOf(where)) },
+  };
+}
