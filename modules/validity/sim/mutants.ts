@@ -10,6 +10,7 @@ const EXIT = { ...SIMULATED, file: "modules/validity/state/accounts.ts", rule: "
 const UPGRADED = { class: "validity", scenario: "validity_upgrade" } as const;
 const EXITS = { class: "validity", test: "modules/validity/test/exits.test.ts" } as const;
 const OPERATED = { class: "validity", test: "modules/validity/test/operator.test.ts" } as const;
+/** ZK27. */
 const OBSERVED = { class: "validity", test: "modules/validity/test/observers.test.ts" } as const;
 const TESTED = { class: "validity", test: "modules/validity/test/rollup.test.ts" } as const;
 

@@ -4,26 +4,29 @@
 import { Buffer } from "node:buffer";
 import { writeFileSync } from "node:fs";
 import { exampleOf } from "../../../crypto/validity/example.ts";
-import { LATEST_VERSION, SHAPE_NAMES } from "../../../types/validity/shapes.ts";
+import { SHAPE_NAMES, LATEST_VERSION as version } from "../../../types/validity/shapes.ts";
 import { startProver } from "../node/kimchi/prover.ts";
 import { derivationOf } from "./derivation.ts";
 import { DERIVATIONS } from "./pinned_derivations.ts";
 
-const textOf = (bytes: Uint8Array): string =>
-  `\`\n${Buffer.from(bytes)
-    .toString("base64")
-    .replace(/.{136}/g, "$&\n")}\``;
+function pin(file: string, what: string, values: Readonly<Record<string, Uint8Array>>): void {
+  const textOf = (bytes: Uint8Array): string => Buffer.from(bytes).toString("base64").replace(/.{136}/g, "$&\n");
+  const constants = Object.entries(values).map(([name, bytes]) => `\nexport const ${name}: string = \`\n${textOf(bytes)}\`;\n`);
+  const header = `/** ZK1: ${what} in version ${version}, in base64. pin_keys.ts writes it. */\n`;
+  writeFileSync(new URL(`../node/kimchi/pinned/${file}_${version}.ts`, import.meta.url), header + constants.join(""));
+}
 
-const [derivations, version]: [Record<string, string>, typeof LATEST_VERSION] = [{ ...DERIVATIONS }, LATEST_VERSION];
+const derivations: Record<string, string> = { ...DERIVATIONS };
+const proofs: Record<string, Uint8Array> = {};
 for (const shape of SHAPE_NAMES) {
   const prover = startProver(shape);
-  const [key, proof] = [await prover.key, await prover.prove(exampleOf({ shape, version }))];
+  const key = await prover.key;
+  proofs[shape.toUpperCase()] = await prover.prove(exampleOf({ shape, version }));
   await prover.stop();
-  const header = `/** ZK1: the ${shape} shape's verification key in version ${version}, and a proof of its example, in base64. pin_keys.ts writes it. */`;
-  const text = `${header}\n\nexport const KEY: string = ${textOf(key)};\n\nexport const PROOF: string = ${textOf(proof)};\n`;
-  writeFileSync(new URL(`../node/kimchi/pinned/${shape}_${version}.ts`, import.meta.url), text);
+  pin(shape, `the ${shape} shape's verification key`, { KEY: key });
   derivations[`${shape}${version}`] = derivationOf({ shape, version }, key);
 }
+pin("proofs", "a proof of each shape's example", proofs);
 const lines = Object.entries(derivations).map(([name, hash]) => `  ${name}: "${hash}",\n`);
 const header = "/** ZK1: `derivationOf` each circuit and its key. pin_keys.ts writes it when it derives the keys. */";
 writeFileSync(new URL("./pinned_derivations.ts", import.meta.url), `${header}\n\nexport const DERIVATIONS = {\n${lines.join("")}};\n`);

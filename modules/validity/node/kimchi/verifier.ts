@@ -10,15 +10,20 @@ import { loadBackend, nativeProofOf, type VerifierIndex, verifierIndexOf } from 
 import { requireLibrary } from "./library.ts";
 import * as full1 from "./pinned/full_1.ts";
 import * as full2 from "./pinned/full_2.ts";
+import * as proofs1 from "./pinned/proofs_1.ts";
+import * as proofs2 from "./pinned/proofs_2.ts";
 import * as small1 from "./pinned/small_1.ts";
 import * as small2 from "./pinned/small_2.ts";
 
-const PINNED = { 1: { full: full1, small: small1 }, 2: { full: full2, small: small2 } };
+const PINNED = {
+  1: { full: { key: full1.KEY, proof: proofs1.FULL }, small: { key: small1.KEY, proof: proofs1.SMALL } },
+  2: { full: { key: full2.KEY, proof: proofs2.FULL }, small: { key: small2.KEY, proof: proofs2.SMALL } },
+};
 
 /** The verification key of a circuit, and a proof of its example. */
 export const pinnedOf = ({ shape, version }: Circuit): { readonly key: Uint8Array; readonly proof: Uint8Array } => ({
-  key: new Uint8Array(Buffer.from(PINNED[version][shape].KEY, "base64")),
-  proof: new Uint8Array(Buffer.from(PINNED[version][shape].PROOF, "base64")),
+  key: new Uint8Array(Buffer.from(PINNED[version][shape].key, "base64")),
+  proof: new Uint8Array(Buffer.from(PINNED[version][shape].proof, "base64")),
 });
 
 /** Throws if o1js is missing, or does not work on this machine. The verifier throws only for a failure of the backend. */
