@@ -28,7 +28,7 @@ import { MODULES } from "../support/modules.ts";
 import { createWorld, modules } from "../support/simulator.ts";
 
 const BLOCKS = 12;
-const declared = declaredOf(modules).filter(({ state }) => MODULES.some(({ api }) => api === state.api));
+const declared = declaredOf(modules).filter(({ state }) => MODULES.findLast(({ api }) => api.id === state.api.id)?.api === state.api);
 const plan = withChosen(scenario("everything", { seed: 3, builders: [{}] }).build(), {
   modules,
   chosen: declared.map(({ state }) => state.api.name),

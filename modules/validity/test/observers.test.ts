@@ -159,7 +159,7 @@ t.test("ZK27: in version 2 no observer learns more than the table says", async (
       const balances = openBalances(first, id, publishedOf(first));
       const { amount } = first.world.events.find(({ name, fields }) => name === "exited" && fields.id === id).fields;
       t.ok(balances.length >= HISTORIES[0].purchases.length);
-      t.strictSame(balances, [...balances.slice(1).map(() => undefined), amount], "ZK16: only the last balance");
+      t.strictSame(balances, [...balances.slice(1).map(() => undefined), amount], "ZK15, ZK16: only the last balance");
     }
     t.strictSame(first.stolen, [], "ZK23: neither a copied request nor the view key opens a sheet");
   });

@@ -10,7 +10,10 @@ import { derivationOf } from "./derivation.ts";
 import { DERIVATIONS } from "./pinned_derivations.ts";
 
 function pin(file: string, what: string, values: Readonly<Record<string, Uint8Array>>): void {
-  const textOf = (bytes: Uint8Array): string => Buffer.from(bytes).toString("base64").replace(/.{136}/g, "$&\n");
+  const textOf = (bytes: Uint8Array): string =>
+    Buffer.from(bytes)
+      .toString("base64")
+      .replace(/.{136}/g, "$&\n");
   const constants = Object.entries(values).map(([name, bytes]) => `\nexport const ${name}: string = \`\n${textOf(bytes)}\`;\n`);
   const header = `/** ZK1: ${what} in version ${version}, in base64. pin_keys.ts writes it. */\n`;
   writeFileSync(new URL(`../node/kimchi/pinned/${file}_${version}.ts`, import.meta.url), header + constants.join(""));

@@ -18,7 +18,8 @@ const TABLES = `"To fill" is what a stranger locks or spends for all rows at the
   hold at most ${DEFAULT_FIGURES.recordsMax.toLocaleString("en")} records. Tables with a single row are left out.`;
 
 export async function costsPage(): Promise<string> {
-  const states = await Promise.all(MODULES.map(async (entry) => (await entry.state()).state));
+  const latest = MODULES.filter((entry) => entry === MODULES.findLast(({ api }) => api.id === entry.api.id));
+  const states = await Promise.all(latest.map(async (entry) => (await entry.state()).state));
   const apis = states.map(({ api }) => api);
   const gas = [...declaredGasOf(apis)].map(([name, each]) => [code(name), numberOf(each)]);
   const hooks = apis.flatMap((api) => {
