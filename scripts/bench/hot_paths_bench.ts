@@ -8,7 +8,7 @@ import { transfer } from "../../client/operations.ts";
 import { PROJECT_ROOT } from "../../node/command/runtimes.ts";
 import type { ParsedTransaction } from "../../types/application.ts";
 import { assert } from "../../types/assert.ts";
-import { Height } from "../../types/ids.ts";
+import { type AccountId, Height } from "../../types/ids.ts";
 import { buildTransaction } from "../../types/transactions/transaction.ts";
 import { INSTALL, withCheckout } from "./checkout.ts";
 import { medianOf, untilInterrupted } from "./harness.ts";
@@ -30,7 +30,7 @@ async function openSide(root: string): Promise<() => Times> {
   const traders = new MarketsWorld(MAKERS + 3, hasher);
   fillBook(traders, { orders: 1_000, firstMaker: MAKERS + 1 });
   const payers = new MarketsWorld(PAYERS + 1, hasher);
-  const senders = Array.from({ length: PAYERS }, (_, index) => payers.transaction(index + 1, [{ kind: 0 }]).sender);
+  const senders = Array.from({ length: PAYERS }, (_, index) => payers.transaction(index + 1, [{ kind: 0 }]).sender as AccountId);
   // Opening a subaccount and depositing took the first two nonces.
   let nonce = 2;
 

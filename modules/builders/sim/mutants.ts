@@ -66,6 +66,6 @@ export const MUTANTS: readonly Mutant[] = [
     find: "if (isSpent && ",
     replace: "if (false && ",
     what: "A proposer that bids to itself can fill the table of builders.",
-    test: "modules/builders/test/builders.test.ts",
+    test: "modules/builders/test/full_table.test.ts",
   },
 ];
