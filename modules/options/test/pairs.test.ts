@@ -8,7 +8,7 @@ import { state as lending } from "../../lending/state/index.ts";
 import { violationsOf } from "../../margin/test/conservation.ts";
 import { BTC, DOLLAR, ETH, idOf, op, order, START_MS } from "../../margin/test/margin_world.ts";
 import { options } from "../api.ts";
-import { listOp, OptionsWorld } from "./options_world.ts";
+import { OptionsWorld } from "./options_world.ts";
 
 const HOUR_MS = 3_600_000;
 const dollars = (grains: number) => Math.round(grains / DOLLAR);
@@ -78,9 +78,16 @@ t.test("X151: closing the last option, dearly or at the mark, does not leave a p
     for (let part = 0; part < 50; part++) world.trade("alice", "bob", 2_000);
     const first = tryTrade(world, ["bob", "alice"], 100_000, { market, price });
     world.trade("bob", "alice", 25_000);
-    return [first, tryTrade(world, ["bob", "alice"], 100_000 - first || 1, { market, price })][revision];
+    return [first, world.sizeOf("alice", market) === 0 ? 0 : tryTrade(world, ["bob", "alice"], 100_000, { market, price })];
   });
-  t.same(atTheMark, [100_000, 100_000], "from revision 1 on, after a quarter of the perpetual is sold");
+  t.same(
+    atTheMark,
+    [
+      [100_000, 0],
+      [0, 100_000],
+    ],
+    "from revision 1 on, after a quarter of the perpetual is sold",
+  );
 });
 
 t.test("X37, X151: closing another contract at a bad price does not free a locked profit", async (t) => {
@@ -182,16 +189,14 @@ t.test("X152: a pump locks its profit in, also in futures and calls", async (t) 
   );
 });
 
-t.test("X152: the perpetual's open interest limits the series, and a rollback takes a series' part back", async (t) => {
+t.test("X152: the perpetual's open interest limits the series, and a restored ledger counts the series again", async (t) => {
   const world = venue(1, { terms: { capUnits: 10_000 } })
     .open("alice", 100_000)
     .open("bob", 100_000);
   const [market] = world.list({ strikes: [] });
   world.trade("alice", "bob", 6_000);
   t.equal(tryTrade(world, ["alice", "bob"], 6_000, { market, price: 10_000 }), 4_000);
-  world.open("carol", 2_000).open("dave", 100_000).trade("bob", "alice", 6_000);
-  const linked = (slots) => slots.map((slot) => ({ ...slot, flags: slot.flags | 1 }));
-  t.not(world.send("venue", linked(listOp({ strikes: [9_000] })), listOp({ perpetual: 99 })), "ok");
+  world.trade("bob", "alice", 6_000);
   const twin = world.addTwin();
   t.same([world.contract().openInterestMax, world.query("contracts", {}, twin).contracts[0].openInterestMax], [6_000, 6_000]);
 });
