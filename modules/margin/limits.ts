@@ -101,6 +101,8 @@ export const IMPACT_ASK_WORK = 8;
 
 /** X160: how often an account's losses are noted in one waiting time. */
 export const LOOKS_PER_WAIT = 4;
+/** X160: so many consecutive slots have their turns together, because neighbouring rows share most hashes of the state root. */
+export const TURN_SLOTS = 256;
 /** X160, X161: added to a value that stands in a field of revision 0, whose own values are smaller. */
 export const WAITING_TAG = 2 ** 52;
 

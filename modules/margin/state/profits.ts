@@ -3,7 +3,7 @@
  *  An account has two amounts. `paidIn` can leave, and `waiting` is added to it at the account's next turn. Neither outlives a loss. */
 
 import { PROFIT_TERMS, PROFIT_WAIT_SECONDS } from "../../../types/margin/contracts.ts";
-import { LOOKS_PER_WAIT, WAITING_TAG } from "../limits.ts";
+import { LOOKS_PER_WAIT, TURN_SLOTS, WAITING_TAG } from "../limits.ts";
 import { addPaidIn } from "./bookings.ts";
 import type { Outcome } from "./context.ts";
 import type { Account, Pool } from "./records.ts";
@@ -65,7 +65,7 @@ export function noteEquity(store: Store, account: Account, equity: number): void
   const own = ownEquityOf(account, equity);
   const { paidIn, waiting } = account;
   if (own >= paidIn + waiting || !store.context.changes.profitWaits) return;
-  store.editAccount(account);
+  if (!account.isPending) store.editAccount(account);
   account.paidIn = Math.min(paidIn, own);
   if (waiting > 0) account.waiting = own - account.paidIn;
 }
@@ -80,11 +80,12 @@ export function takeTurns(store: Store, { last, second }: { readonly last: numbe
   const { waitSeconds, frozenUntilMs } = profitTermsOf(store);
   const lookSeconds = waitSeconds / LOOKS_PER_WAIT;
   for (let due = Math.max(last, second - 2 * waitSeconds) + 1; due <= second; due++) {
-    for (let slot = due % lookSeconds; slot < accounts.length; slot += lookSeconds) {
-      const account = accounts[slot];
-      if (account === undefined || account.isFund || account.isVault) continue;
-      if ((due - slot) % waitSeconds === 0) takeTurn(store, account, 1_000 * due < frozenUntilMs);
-      else noteOutflow(store, account);
+    for (let group = due % lookSeconds; group * TURN_SLOTS < accounts.length; group += lookSeconds) {
+      for (const account of accounts.slice(group * TURN_SLOTS, (group + 1) * TURN_SLOTS)) {
+        if (account === undefined || account.isFund || account.isVault) continue;
+        if ((due - group) % waitSeconds === 0) takeTurn(store, account, 1_000 * due < frozenUntilMs);
+        else noteOutflow(store, account);
+      }
     }
   }
 }
@@ -93,7 +94,8 @@ export function takeTurns(store: Store, { last, second }: { readonly last: numbe
 export function releasesOf(store: Store, account: Account): { grains: number; atMs: number }[] {
   if (!store.context.changes.profitWaits || account.isFund || account.isVault) return [];
   const { waitSeconds, frozenUntilMs } = profitTermsOf(store);
-  const turnFrom = (second: number): number => 1_000 * (second + ((account.slot + waitSeconds - (second % waitSeconds)) % waitSeconds));
+  const group = Math.floor(account.slot / TURN_SLOTS);
+  const turnFrom = (second: number): number => 1_000 * (second + ((group + waitSeconds - (second % waitSeconds)) % waitSeconds));
   const nextMs = turnFrom(store.clock().second + 1);
   const profit = Math.max(0, ownEquityOf(account, equityOf(account)) - account.paidIn);
   const first = nextMs < frozenUntilMs ? 0 : Math.min(profit, account.waiting);

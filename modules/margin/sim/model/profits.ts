@@ -31,9 +31,10 @@ export function takeTurns(model: Model, second: number): void {
   const wait = waitOf(store);
   const after = Math.max(store.second, second - 2 * wait);
   for (const account of store.traders.filter(({ isVault }) => !isVault)) {
-    for (let due = second - ((second - account.slot) % (wait / 4)) - 2 * wait; due <= second; due += wait / 4) {
+    const group = account.slot >> 8;
+    for (let due = second - ((second - group) % (wait / 4)) - 2 * wait; due <= second; due += wait / 4) {
       if (due <= after) continue;
-      const isTurn = (due - account.slot) % wait === 0;
+      const isTurn = (due - group) % wait === 0;
       if (isTurn) takeTurn(model, account, BigInt(1_000 * due) < (store.pools[0]?.allowanceMs ?? 0n));
       else noteLoss(model, account);
     }
