@@ -157,6 +157,33 @@ const BUGS: readonly Omit<Mutant, "class">[] = [
     replace: "Math.max(0, -equity)",
     what: "An insolvent pool is filled only to 0, so its shares never have a price again.",
   },
+  {
+    name: "loan-interest-from-waiting-profit",
+    rule: "X108",
+    file: "lending/pools",
+    find: "  if (context.changes.profitWaits) account.paidIn -= grains;\n",
+    replace: "",
+    what: "A loop of loans passes waiting profit to a lender.",
+    test: "modules/margin/test/profits.test.ts",
+  },
+  {
+    name: "value-beyond-cap-backs-loans",
+    rule: "X164",
+    file: "margin/collateral",
+    find: "(price.lotValue - price.withinCap())",
+    replace: "0",
+    what: "A pump lends more than the cap.",
+    test: "modules/lending/test/caps_and_losses.test.ts",
+  },
+  {
+    name: "lender-leaves-stopped-bridge",
+    rule: "X165",
+    file: "lending/shares",
+    find: " && !(parts.context.changes.visiblePoolLosses && isSuspended())",
+    replace: "",
+    what: "A lender leaves the loss on stopped vouchers to the others.",
+    test: "modules/lending/test/caps_and_losses.test.ts",
+  },
 ];
 
 export const MUTANTS: readonly Mutant[] = BUGS.map((bug) => ({

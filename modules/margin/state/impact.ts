@@ -12,8 +12,9 @@ export class ImpactReading {
   #fills: Fills | undefined;
   /** The work that is left of what all contracts share. */
   #left: number;
-  /** The orders that could not trade, on the sides whose work ran out. */
-  readonly #refused: { readonly slot: number; readonly market: number }[] = [];
+  #hasRunOut = false;
+  /** By side, the accounts whose orders had rested and did not count. */
+  readonly #idle: { readonly market: number; readonly slots: ReadonlySet<number> }[] = [];
 
   constructor(store: Store) {
     this.#store = store;
@@ -33,24 +34,29 @@ export class ImpactReading {
     const least = markets.parameters.orderUnitsMin * pool.unit;
     const counted = new Map<number, number>();
     const refused = new Set<number>();
+    const idle = new Set<number>();
+    this.#idle.push({ market, slots: idle });
     let [missing, ticks, left] = [side.lots, 0n, this.#left + limits.impactOwnWork];
     for (const order of markets.restingOrders(market, isSell)) {
       const { subaccount, flags, price } = order;
       if (missing === 0 || beyond(price) <= 0) break;
       if (left <= 0) {
-        for (const slot of refused) this.#refused.push({ slot, market });
+        this.#hasRunOut = true;
         break;
       }
       left--;
       if (order.isDead || block.timeMs - order.restedMs < IMPACT_REST_MS) continue;
-      if (order.size * price * listing.tickValue < least || refused.has(subaccount)) continue;
+      if (order.size * price * listing.tickValue < least || refused.has(subaccount)) {
+        idle.add(subaccount);
+        continue;
+      }
       const account = accounts[subaccount] as Account;
       left -= IMPACT_ASK_WORK + valuationWorkOf(account);
       const before = counted.get(subaccount) ?? 0;
       const wanted = before + Math.min(missing, order.size);
       const covered = this.#fills.covered(account, contract, flags, price, wanted);
       const lots = covered > before && order.isAllowed(covered) ? covered - before : 0;
-      if (before + lots < wanted) refused.add(subaccount);
+      if (before + lots < wanted) for (const set of [refused, idle]) set.add(subaccount);
       counted.set(subaccount, before + lots);
       missing -= lots;
       ticks += BigInt(lots) * BigInt(beyond(price));
@@ -59,11 +65,11 @@ export class ImpactReading {
     return ticks;
   }
 
-  /** So the same orders cannot use up the work of the next second. */
-  endRefused(): void {
-    for (const { slot, market } of this.#refused) {
-      this.#store.flush();
-      this.#store.context.markets.endOrders(slot, market, GONE_REASONS.money);
-    }
+  /** Once a side has run out of work. So the same orders, in whichever contract, cannot use up that of the next second. */
+  endIdleOrders(): void {
+    if (!this.#hasRunOut) return;
+    this.#store.flush();
+    for (const { market, slots } of this.#idle)
+      for (const slot of slots) this.#store.context.markets.endOrders(slot, market, GONE_REASONS.money);
   }
 }

@@ -53,7 +53,7 @@ export function advanceSecond(store: Store): void {
   for (let due = Math.max(clock.second, second - GAP_MS / 1_000) + 1; due <= second; due++) settleIdle(store, due);
   tables.clock.put({}, { ...clock, second, isWaiting: [...results.values()].includes("waiting") });
   cancelOrdersOfUnsafe(store);
-  impact.endRefused();
+  impact.endIdleOrders();
 }
 
 /** X45: three quarters. */

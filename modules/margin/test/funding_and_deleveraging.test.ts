@@ -5,7 +5,7 @@ import { DEFAULT_GUARD_PARAMETERS } from "../../../types/guards/limits.ts";
 import { ALL_MARKETS } from "../../../types/markets/markets.ts";
 import { state as guards } from "../../guards/state/index.ts";
 import { about } from "../../guards/test/guards_world.ts";
-import { BTC, DOLLAR, idOf, MarginWorld, op, order, type Plan, type WorldOptions } from "./margin_world.ts";
+import { BTC, DOLLAR, ETH, idOf, MarginWorld, op, order, type Plan, type WorldOptions } from "./margin_world.ts";
 
 const bid = (size: number, price: number, fields = {}) => order("buy", size, price, { mode: "postOnly", ...fields });
 /** For 8 hours, at a premium of so many ticks. */
@@ -86,6 +86,16 @@ t.test("X162: orders that cannot trade and use up the work of a second are ended
   t.same([rateOf(world), world.health("carol").positions], [100, []]);
   world.second();
   t.equal(world.contract().fundingPpm, rateAt(20));
+});
+
+t.test("X162: so are those that use it up in an earlier contract", async (t) => {
+  const world = openBook({ revision: 1, limits: { impactOwnWork: 4, impactSharedWork: 17 } });
+  const dust = Array.from({ length: 2 }, () => bid(10, 10_099, { market: ETH }));
+  world.must(["bob", ...dust], ["alice", bid(50_000, 10_020, { market: ETH })]);
+  world.must(["alice", { type: "cancelAll", subaccount: 0, market: BTC, sides: "both" }]);
+  world.must(["carol", about("setLimits", "carol", { lossUnits: 1 }), ...Array.from({ length: 12 }, () => bid(500, 10_099))]);
+  rateOf(world);
+  t.same([world.contract(ETH).fundingPpm, world.health("carol").positions], [100, []]);
 });
 
 /** Carol is long 100,000 without leverage. Alice and Bob are one person, with 400,000 on both sides. Then the index rises by a half. */

@@ -91,6 +91,10 @@ async function checkTrading(t: Test, { clientOf, setMark }: ServedVenue): Promis
     break;
   }
   t.match(await perps.health({ subaccount: 2 }), { mode: "isolated", equity: "100" });
+  t.hasStrict(await perps.withdrawals({ subaccount: 2 }), { asset: "USD", withdrawable: "100", releases: [], waitSeconds: 14_400 });
+  t.match((await perps.withdrawals()).releases, [{ amount: /^\d+\.\d+$/, atMs: Number }], "X160: the rise since its purchase waits");
+  await t.rejects(perps.freezeProfits({ seconds: 60, ...FAST }), { reason: "notGuardian" });
+  await t.rejects(perps.setProfitWait({ seconds: 60 }), refused(/from an hour to 7 days/));
   t.equal((await perps.withdraw({ amount: "all", subaccount: 2, ...FAST })).amount, "100 USD");
   await perps.closeAccount({ subaccount: 2, ...FAST });
   t.equal(await perps.health({ subaccount: 2 }), undefined);
@@ -182,6 +186,7 @@ async function checkSettlement(t: Test, { clientOf }: ServedVenue): Promise<void
   for (const { margin } of [first, second]) t.match(await margin.contract(market), { status: "halted" });
   await first.venue.announceSigners({ keys: [first.account, second.account], threshold: 2, guardian: first.account }, FAST);
   await until(async () => (await first.venue.status()).threshold === 2);
+  t.match((await first.margin.setProfitWait({ seconds: 7_200, ...FAST })).announcement, { terms: { profitWait: "7200 s" } });
   const { announcement } = await first.margin.settleContract({ market, ...FAST });
   t.match(announcement, { operation: "margin.settleContract", terms: { market }, isApproved: false });
   await second.venue.approve(announcement.announcement, FAST);

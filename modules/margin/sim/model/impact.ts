@@ -4,9 +4,10 @@ import { divideUp, rulesOf } from "./amounts.ts";
 import { orderRules } from "./orders.ts";
 import type { Account, Contract, Model } from "./store.ts";
 
-/** Of one second: the shared work that is left, and whose orders end. */
+/** Of one second: the shared work that is left, and whose orders end if a side has run out. */
 export interface Reading {
   shared: number;
+  hasRunOut: boolean;
   readonly ending: { readonly slot: number; readonly market: number }[];
 }
 
@@ -19,13 +20,14 @@ export function premiumTicksOf(model: Model, contract: Contract, given: { mark: 
   const counted: { readonly slot: number; readonly lots: number; readonly price: number; readonly isCut: boolean }[] = [];
   const lotsOf = (found: typeof counted): number => found.reduce((total, { lots }) => total + lots, 0);
   const wanted = Number(divideUp(10_000n * pool.unit, mark * tickValue));
+  const idle: number[] = [];
   let work = 0;
   for (const order of orders) {
     const { subaccount: slot, price, size } = order;
     if (lotsOf(counted) === wanted) break;
     if (work >= reading.shared + limits.impactOwnWork) {
       model.reach("X162 work runs out");
-      reading.ending.push(...counted.filter(({ isCut }) => isCut).map((each) => ({ slot: each.slot, market })));
+      reading.hasRunOut = true;
       break;
     }
     work += 1;
@@ -33,6 +35,7 @@ export function premiumTicksOf(model: Model, contract: Contract, given: { mark: 
     const isSmall = BigInt(size) * BigInt(price) * tickValue < BigInt(context.markets.parameters.orderUnitsMin) * pool.unit;
     const isFresh = order.restedMs + 1_000 > context.block.timeMs;
     if (isFresh) model.reach("X162 order has not rested");
+    if (isSmall && !order.isDead && !isFresh) idle.push(slot);
     if (order.isDead || isFresh || isSmall || own.some(({ isCut }) => isCut)) continue;
     const account = store.accountAt(slot) as Account;
     work += 9 + Math.floor(account.positions.length / (rulesOf(account) === undefined ? 16 : 4));
@@ -40,8 +43,10 @@ export function premiumTicksOf(model: Model, contract: Contract, given: { mark: 
     const covered = orderRules(model).covered(slot, market, order.flags, price, lotsOf(own) + asked);
     const lots = covered > lotsOf(own) && order.isAllowed(covered) ? covered - lotsOf(own) : 0;
     model.reach(lots < asked ? "X162 order could not trade" : "X162 order counts");
+    if (lots < asked) idle.push(slot);
     counted.push({ slot, lots, price, isCut: lots < asked });
   }
+  for (const slot of new Set(idle)) reading.ending.push({ slot, market });
   reading.shared -= Math.min(reading.shared, Math.max(0, work - limits.impactOwnWork));
   return counted.reduce((total, { lots, price }) => total + BigInt(lots) * (BigInt(price) - mark), 0n);
 }

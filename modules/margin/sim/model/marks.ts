@@ -39,7 +39,7 @@ function beginSecond(model: Model, second: number): void {
   const { store, context } = model;
   const contracts = store.contracts.filter(({ status }) => status !== "settling");
   takeTurns(model, second);
-  const reading: Reading = { shared: model.limits.impactSharedWork, ending: [] };
+  const reading: Reading = { shared: model.limits.impactSharedWork, hasRunOut: false, ending: [] };
   for (const contract of contracts) turnClock(model, contract, second);
   const marks = validMarksOf(model, contracts);
   const moves = new Map<Contract, Move>();
@@ -70,7 +70,7 @@ function beginSecond(model: Model, second: number): void {
     model.reach("X43 orders cancelled");
     endOrders(model, account);
   }
-  for (const { slot, market } of reading.ending) context.markets.endOrders(slot, market, GONE_REASONS.money);
+  for (const { slot, market } of reading.hasRunOut ? reading.ending : []) context.markets.endOrders(slot, market, GONE_REASONS.money);
 }
 
 /** X90. */
