@@ -29,10 +29,10 @@ t.test("X29 to X32, X35 to X37, X41 to X46, MC1, MC4, MC5: compareMargin: module
 });
 
 t.test(
-  "X131, X132: compareMargin: module and model are equal at the latest revision, with budgets of one account and two orders",
+  "X131, X132, X160 to X163: compareMargin: module and model are equal at the latest revision, with budgets of one account and two orders",
   async (t) => {
     const missed = new Set<string>(BRANCHES_OF_TURNS);
-    for (const seed of [12, 18, 33]) {
+    for (const seed of [12, 13, 18, 33]) {
       const { difference, reached } = compareMargin({ seed, operations: 5_000 });
       t.equal(difference, undefined, `seed ${seed}`);
       t.ok(reached.has("X45 one fund"), "accounts pass to the fund");

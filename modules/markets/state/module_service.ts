@@ -152,9 +152,7 @@ export class ModuleService implements MarketsService {
   }
 
   restingOrders(market: number, isSell: boolean): Iterable<RestingOrder> {
-    const { declared } = this.#parts;
-    const callee = declared.calleeOf<FillListener>(LISTENER);
-    return restingOrdersOf(this.#state, { market: this.#own(market), isSell }, { block: declared.block, callee });
+    return restingOrdersOf(this.#state, this.#parts.declared, { market: this.#own(market), isSell });
   }
 
   findSubaccount(owner: Uint32Array, at: number, number: number): number {
@@ -372,8 +370,7 @@ export class ModuleService implements MarketsService {
   }
 
   #isGovernor(): boolean {
-    const { declared } = this.#parts;
-    return declared.calleeOf("governor", this.#id) !== undefined;
+    return this.#parts.declared.calleeOf("governor", this.#id) !== undefined;
   }
 
   #read(market: number): number {

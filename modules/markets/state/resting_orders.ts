@@ -1,20 +1,17 @@
 /** What keeps a resting order from trading, for takers (X23) and for a clearing that reads its book (X162). Reads only. */
 
-import type { Callee } from "../../../ledger/modules/callbacks.ts";
+import type { DeclaredModules } from "../../../ledger/modules/callbacks.ts";
 import { GONE_REASONS } from "../../../types/markets/market_event.ts";
 import { SURVIVES_PAUSE } from "./guarded.ts";
-import { StepListener } from "./listener.ts";
+import { LISTENER, StepListener } from "./listener.ts";
 import { MARKET, MARKET_ASSET, ORDER, STATUS, SUBACCOUNT } from "./market_layout.ts";
 import type { MarketsState } from "./markets_state.ts";
 import { type FillListener, ORDER_FLAGS, type RestingOrder } from "./service.ts";
 
-interface Block {
+/** A market's step, or what stands for one. */
+interface Step {
   readonly height: number;
   readonly timeMs: number;
-}
-
-/** A market's step, or what stands for one. */
-interface Step extends Block {
   readonly listener: Pick<StepListener, "isOn">;
 }
 
@@ -34,8 +31,8 @@ export function whyDead({ orders, subaccounts, marks }: MarketsState, resting: n
 /** A side of a contract market in the order in which it trades. The listener only hears questions, so its step needs no end. */
 export function* restingOrdersOf(
   state: MarketsState,
+  declared: DeclaredModules,
   { market, isSell }: { readonly market: number; readonly isSell: boolean },
-  { block, callee }: { readonly block: Block; readonly callee: Callee<FillListener> | undefined },
 ): Generator<RestingOrder> {
   const { book, markets, assets } = state;
   const { records } = state.orders;
@@ -43,8 +40,9 @@ export function* restingOrdersOf(
   const asset = markets.get(market, MARKET.quote);
   const unit = assets.getInteger(assets.find(Uint32Array.of(asset)), MARKET_ASSET.unit);
   const listener = new StepListener();
+  const callee = declared.calleeOf<FillListener>(LISTENER);
   listener.begin(callee, { market, isContract: true, asset, unit, tickValue: markets.getInteger(market, MARKET.tickValue) });
-  const step = { height: block.height, timeMs: block.timeMs, listener };
+  const step = { height: declared.block.height, timeMs: declared.block.timeMs, listener };
   const viewOf = (order: number, price: number): RestingOrder => ({
     subaccount: records.get(order, ORDER.subaccount),
     flags: records.get(order, ORDER.flags),
