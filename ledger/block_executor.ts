@@ -15,7 +15,7 @@ import { assert } from "../types/assert.ts";
 import { concatBytes, toHex } from "../types/bytes.ts";
 import { type HashColumn, hashesOf } from "../types/collections/hash_column.ts";
 import { BLOCK_GAS_MAX, fixedPrices } from "../types/fees/prices.ts";
-import { BLOCK_EXPIRIES_MAX } from "../types/fees/work.ts";
+import { BLOCK_EXPIRIES_MAX, BLOCK_WORK_MAX, EXPIRY_WORK } from "../types/fees/work.ts";
 import type { ChainParameters } from "../types/genesis.ts";
 import type { StateRoot } from "../types/ids.ts";
 import { EVENTS_DEPTH, RECEIPTS_DEPTH } from "../types/markets/market_proof.ts";
@@ -44,6 +44,7 @@ import { revisionAt } from "./upgrades/revision_step.ts";
 import { Upgrades } from "./upgrades/upgrades.ts";
 import { BlockProofs, type ListedJob } from "./work/block_proofs.ts";
 import { type BlockWork, fixedWorkOf, NO_WORK } from "./work/block_work.ts";
+import { nextLeaderWork } from "./work/leader_work.ts";
 import { tailWorkOf } from "./work/tail_work.ts";
 
 const NO_BYTES = new Uint8Array(0);
@@ -60,6 +61,7 @@ export class BlockExecutor {
   readonly #state: LedgerState;
   readonly #groups: GroupExecutor;
   readonly #proofs: BlockProofs;
+  #leaderWork = BLOCK_WORK_MAX;
 
   /** `state` is complete: genesis was applied to it, or a snapshot was loaded. */
   constructor(state: LedgerState, parameters: ChainParameters) {
@@ -85,6 +87,7 @@ export class BlockExecutor {
     dispatch.queries.fees = (transaction) => feesOf(transaction, terms);
     dispatch.queries.priceRises = () => meter.rises;
     dispatch.queries.gasCounter = () => gasCounterOf(meter);
+    dispatch.queries.leaderWork = () => this.#leaderWork;
     dispatch.queries.spending = (transaction) => spendingOf(transaction, terms);
     dispatch.queries.nonceWindow = () => NONCE_WINDOW;
     dispatch.queries.hidesSpending = (transaction) => hidesSpending(transaction, terms);
@@ -115,14 +118,11 @@ export class BlockExecutor {
     upgrades.beginBlock(block);
     const { hooks, fees } = this.dispatch;
     assert(built === undefined || fees !== undefined, "L19: only a chain that takes bids has built blocks");
-    this.#expireDue(block.timeMs);
-    for (const module of hooks) module.beginBlock?.(block);
-    runtime.keySharing = block.keySharing;
-    runtime.runHooks("beginBlock");
-    runtime.keySharing = undefined;
     const { work } = runtime.frame;
+    const { fixed, openFixed } = this.#openBudget(block, listed);
+    this.#runBeginHooks(block);
     const used = new Float64Array(block.transactions.length);
-    executor.begin(block, work.isOn ? fixedWorkOf(block) + listedWork : 0);
+    executor.begin(block, fixed);
     this.dispatch.reader.loadNone();
     runtime.runHooks("beforeTransactions");
     if (built !== undefined && fees !== undefined) executor.setRecipient(fees.beginBuilt(built, block));
@@ -137,11 +137,14 @@ export class BlockExecutor {
     work.beginTail(tailWork);
     const outcomes = this.#executeTail(block.transactions, lane, used, listed);
     runtime.proofs.endBlock();
+    if (work.isOn) work.endTransactions();
     const paid = built && fees?.endBuilt();
     for (const module of hooks) module.endBlock?.(block);
     runtime.runHooks("endBlock");
     runtime.runHooks("afterBlock");
-    this.work = { transactions: used, bundle: bundleWork, hooks: this.#hookWork() };
+    this.work = { transactions: used, bundle: bundleWork, hooks: this.#hookWork(), total: work.isOn ? work.budget.used : 0 };
+    work.budget.close();
+    if (work.isOn) this.#adviseLeaders(outcomes, { laneLength: lane.length, offered: openFixed + tailWork });
     executor.meter.endBlock();
     const declared = runtime.finishBlock();
     applyFailures(outcomes, this.dispatch.routing.router?.failures() ?? []);
@@ -160,6 +163,36 @@ export class BlockExecutor {
       ...declared,
       ...(runtime.isHeaderRequested ? { isHeaderRequested: true } : {}),
     };
+  }
+
+  /** GW13: charges what the block's transactions cause whether they run or not. */
+  #openBudget(block: ExecutableBlock, listed: readonly ListedJob[]): Readonly<Record<"fixed" | "openFixed", number>> {
+    const { work } = this.runtime.frame;
+    if (!work.isOn) return { fixed: 0, openFixed: 0 };
+    const { lane, open } = fixedWorkOf(block, block.opened.length);
+    const openFixed = listed.reduce((sum, job) => sum + job.work + job.extra, open);
+    const parts = { fixed: lane + openFixed, openFixed };
+    work.beginBlock(parts);
+    return parts;
+  }
+
+  #runBeginHooks(block: ExecutableBlock): void {
+    const { runtime } = this;
+    const { hooks } = this.dispatch;
+    this.#expireDue(block.timeMs);
+    for (const module of hooks) module.beginBlock?.(block);
+    runtime.keySharing = block.keySharing;
+    runtime.runHooks("beginBlock");
+    runtime.keySharing = undefined;
+    for (const module of hooks) module.reserveWork?.();
+  }
+
+  /** GW17. */
+  #adviseLeaders(outcomes: readonly Outcome[], { laneLength, offered }: Readonly<Record<"laneLength" | "offered", number>>): void {
+    let left = 0;
+    for (let position = laneLength; position < outcomes.length; position++) if (outcomes[position] === NOT_RUN.blockFull) left++;
+    const shareRun = left === 0 ? 1 : 1 - left / (outcomes.length - laneLength);
+    this.#leaderWork = nextLeaderWork(this.#leaderWork, { hasWaiting: this.runtime.frame.work.budget.hasWaiting, shareRun, offered });
   }
 
   /** L28: starts the modules whose first height this is. */
@@ -182,6 +215,7 @@ export class BlockExecutor {
       const slot = state.pendings.due(timeMs);
       if (slot === 0) return;
       releasePending(state, slot, PENDING_STATES.expired);
+      this.runtime.frame.work.countForBlock(EXPIRY_WORK);
     }
   }
 
@@ -239,6 +273,7 @@ export class BlockExecutor {
   #executeListed(transactions: ExecutableTransactions, { job, position, work }: ListedJob): Outcome {
     const { proofs, frame } = this.runtime;
     const run = (): Outcome => this.transactions.outcomeOf(transactions.at(position) as ParsedTransaction);
+    if (job === undefined) return frame.work.withoutWork(run);
     return proofs.withListed(job, () => frame.work.withCharged(work, run));
   }
 

@@ -292,6 +292,8 @@ export interface Queries {
   nonceWindow(): number;
   /** FE3: a number that grows whenever a waiting offer may have ceased to cover the present prices. */
   priceRises(): number;
+  /** GW17: the work of open transactions that the next blocks are likely to have room for. */
+  leaderWork(): number;
   /** FE13, GW7: what an open transaction takes of a block's gas. Undefined while no operation has more gas than slots: a block's bytes then bound its gas. */
   gasCounter(): GasCounter | undefined;
   /** The account's bond and terms as a bidder for blocks. Undefined: it is not registered. */
@@ -323,6 +325,7 @@ export const EMPTY_QUERIES: Queries = {
   hidesSpending: () => false,
   nonceWindow: () => Number.POSITIVE_INFINITY,
   priceRises: () => 0,
+  leaderWork: () => Number.POSITIVE_INFINITY,
   gasCounter: () => undefined,
   bidder: () => undefined,
   bidderBondMin: () => 0n,

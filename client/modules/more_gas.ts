@@ -1,8 +1,9 @@
-/** GW12: after `workExceeded`, finds the gas that is missing, and whether the operations may be sent again. */
+/** GW12: after `workExceeded`, finds the gas that is missing, and whether the operations may be sent again. GW18: sends again
+ *  what a block had no work for. */
 
 import { GAS_KIND, gasSlot } from "../../types/fees/work.ts";
 import { MODULE_CODES } from "../../types/modules/result_codes.ts";
-import { OPERATION_CODES } from "../../types/transactions/result_codes.ts";
+import { OPERATION_CODES, TRANSACTION_CODES } from "../../types/transactions/result_codes.ts";
 import type { Operation } from "../../types/transactions/transaction.ts";
 import { canTakeGasSlot, estimateGas, extraGasOf } from "../gas.ts";
 import { unanswered } from "./failures.ts";
@@ -11,6 +12,7 @@ import type { Session } from "./session.ts";
 
 /** How often the operations are sent again. */
 const REPEATS_MAX = 2;
+const FULL_BLOCKS_MAX = 8;
 
 interface Sending {
   readonly session: Session;
@@ -26,7 +28,7 @@ export async function sendWithGas(sending: Sending): Promise<OperationResult> {
   const { session, slots, options } = sending;
   const isFeeFixed = (options.fee ?? session.options.fee ?? "advised") !== "advised";
   const mayRepeat = options.nonce === undefined && options.urgent !== true && !isFeeFixed && canTakeGasSlot(slots, { isSealed: true });
-  let sent = await sending.send(slots);
+  let sent = await sendUntilRun(sending, slots);
   for (let repeats = 0; ; repeats++) {
     if (!lacksWork(sent)) return sent;
     // A node that only claims the failure could read a sealed content from the estimate, or have the operations run twice.
@@ -41,10 +43,24 @@ export async function sendWithGas(sending: Sending): Promise<OperationResult> {
     const advice = `${needs} ${estimate.isComplete ? `Send them again with gasSlot(${extra}) as the last operation.` : "Split them."}`;
     const hasNoneRun = result.proven === "result" && undone.length === slots.length;
     if (!mayRepeat || !estimate.isComplete || !hasNoneRun || repeats === REPEATS_MAX) return { ...result, advice };
-    sent = await sending.send([...slots, gasSlot(extra)]);
+    sent = await sendUntilRun(sending, [...slots, gasSlot(extra)]);
     if (sent.type === "notSent") return { ...result, advice: `${advice} That was not possible (${sent.reason}).` };
   }
 }
+
+async function sendUntilRun(sending: Sending, slots: readonly Operation[]): Promise<OperationResult> {
+  let sent = await sending.send(slots);
+  for (let blocks = 1; blocks < FULL_BLOCKS_MAX && sending.options.nonce === undefined && wasBlockFull(sent); blocks++) {
+    // A node that only claims it could have the operations run twice.
+    const result: OperationResult = sent.proven !== "none" ? sent : await sending.prove();
+    if (!wasBlockFull(result) || result.proven !== "result") return result;
+    sent = await sending.send(slots);
+  }
+  return sent;
+}
+
+const wasBlockFull = (result: OperationResult): result is Extract<OperationResult, { type: "executed"; ok: false }> =>
+  result.type === "executed" && !result.ok && result.status.code === TRANSACTION_CODES.blockFull;
 
 const lacksWork = (result: OperationResult): result is Extract<OperationResult, { type: "executed"; ok: false }> =>
   result.type === "executed" && !result.ok && result.status.operationCodes.includes(MODULE_CODES.workExceeded);

@@ -3,7 +3,15 @@
 import type { ExecutableTransactions, GasCounter, OfferRule, ParsedTransaction } from "../../types/application.ts";
 import { BLOCK_GAS_MAX } from "../../types/fees/prices.ts";
 import { isBelowPrices } from "../../types/fees/refusals.ts";
-import { BLOCK_WORK_MAX, LANE_WORK_MIN, OPENING_WORK, SIGNATURE_WORK, SLOT_WORK, WORK_PER_GAS } from "../../types/fees/work.ts";
+import {
+  BLOCK_WORK_MAX,
+  LANE_WORK_MIN,
+  OPENING_WORK,
+  SIGNATURE_WORK,
+  SLOT_WORK,
+  TRANSACTIONS_WORK_MIN,
+  WORK_PER_GAS,
+} from "../../types/fees/work.ts";
 import type { Span } from "../../types/transactions/plain.ts";
 import { OPERATION_BYTES } from "../../types/transactions/transaction.ts";
 import type { UrgentPool } from "../mempool/urgent_pool.ts";
@@ -66,6 +74,14 @@ export function workBeside(lane: readonly ParsedTransaction[]): number {
   const workOf = ({ bytes }: ParsedTransaction): number =>
     OPENING_WORK + SIGNATURE_WORK + SLOT_WORK * Math.ceil(bytes.length / OPERATION_BYTES);
   return lane.reduce((left, sealed) => left - workOf(sealed), BLOCK_WORK_MAX - (lane.length === 0 ? 0 : LANE_WORK_MIN));
+}
+
+/** GW17: while passes wait or take most of each block, a leader accepts no larger tail from a builder than it would take itself. */
+export function leavesWorkForPasses({ application }: Pick<Context, "application">, tail: readonly ParsedTransaction[]): boolean {
+  const workMax = application.query("leaderWork");
+  if (workMax > 2 * TRANSACTIONS_WORK_MIN) return true;
+  const takeGas = createGasBudget(application.query("gasCounter"), 1, workMax);
+  return takeGas === undefined || tail.every((transaction) => takeGas(transaction));
 }
 
 /** FE13: whether the open transactions among these fit the gas of a block. GW6: a row does not become an object. */

@@ -1,6 +1,6 @@
 /** MK27: the posted movements of watched accounts in the block under way, under the undo log. A chain without statements has no journal. */
 
-import { MOVEMENT_WORK } from "../../types/fees/work.ts";
+import { MOVEMENT_WORK, STATEMENT_WORK } from "../../types/fees/work.ts";
 import type { AccountId, TransactionHash } from "../../types/ids.ts";
 import { ACCOUNT, ACCOUNT_FLAG_WATCHED, idText } from "../tables/record_layout.ts";
 import { type RecordTable, recordOffset } from "../tables/record_table.ts";
@@ -32,13 +32,13 @@ export class MovementJournal implements Undoable {
   running: Source | undefined;
   readonly #table: RecordTable;
   readonly #undo: UndoLog;
-  readonly #work: Pick<WorkMeter, "add">;
+  readonly #work: Pick<WorkMeter, "add" | "countForBlock">;
   #movements: Movement[] = [];
   #kind: MovementKind = "other";
   #source: Source | undefined;
   #reference = 0;
 
-  constructor(accounts: RecordTable, undo: UndoLog, work: Pick<WorkMeter, "add">) {
+  constructor(accounts: RecordTable, undo: UndoLog, work: Pick<WorkMeter, "add" | "countForBlock">) {
     this.#work = work;
     this.#table = accounts;
     this.#undo = undo;
@@ -77,6 +77,7 @@ export class MovementJournal implements Undoable {
     const { slot, other, isCredit, amount } = side;
     if (amount === 0n) return;
     this.#work.add(MOVEMENT_WORK);
+    this.#work.countForBlock(STATEMENT_WORK);
     const table = this.#table;
     this.#undo.saveAction(this, 0, this.#movements.length);
     this.#movements.push({

@@ -25,7 +25,7 @@ export interface AuditedState {
 }
 
 export interface AuditViolation {
-  readonly invariant: "conservation" | "application";
+  readonly invariant: "conservation" | "application" | "work";
   readonly detail: string;
 }
 

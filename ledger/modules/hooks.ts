@@ -93,6 +93,8 @@ export interface ModuleHooks {
   readonly queries?: Partial<Queries> | undefined;
   /** Runs before the first transaction of a block. */
   beginBlock?(block: ExecutableBlock): void;
+  /** Runs after every module's `beginBlock`. It must not change the state. */
+  reserveWork?(): void;
   /** Runs after `beginBlock`, and before a dry run. It must not change the state. */
   setContext?(context: BlockContext): void;
   /** Runs after the last transaction of a block. */

@@ -134,6 +134,8 @@ export type Handlers<A extends ModuleApi = ModuleApi> = Hooks & {
   readonly fullness?: { readonly [K in keyof A["tables"]]?: (key: ValuesOf<A["tables"][K]["key"]>) => Fullness };
   /** MK44: the operations whose handlers may call `isProven`. */
   readonly withProof?: readonly (keyof A["operations"] & string)[];
+  /** GW16: the work of verifying one of their proofs, if that is more than its gas buys. */
+  readonly proofWork?: number;
 } & Section<
     "operations",
     /** The arguments stand from word `at`, at the offsets of the declaration. The kernel has checked that they are canonical. */

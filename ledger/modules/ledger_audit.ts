@@ -1,6 +1,7 @@
 /** MK51: the audit of a real ledger, for `audit` of its options. Tests and the simulator import it, and a validator does not. */
 
 import { AssertionError } from "../../types/assert.ts";
+import { BLOCK_WORK_BOUND } from "../../types/fees/work.ts";
 import type { AccountId } from "../../types/ids.ts";
 import { moduleAccountOf } from "../../types/modules/table_layout.ts";
 import { Intake } from "../bank/intake.ts";
@@ -15,7 +16,8 @@ const READING = { module: "kernel", name: "audit", access: "read", workMax: Numb
 
 /** `report` is called at the end of `execute`, when the state is complete. */
 export function auditWith(report: (violation: AuditViolation, height: number) => void): StartAudit {
-  return (state, { runtime, dispatch }) => {
+  return (state, executor) => {
+    const { runtime, dispatch } = executor;
     const { accounts, undo, options, meta } = state;
     const audit = new Audit(options.genesis.parameters.feeAsset);
     const intake = new Intake(accounts.table, undo);
@@ -46,6 +48,8 @@ export function auditWith(report: (violation: AuditViolation, height: number) =>
         read: (run) => runtime.frame.call({ ...READING, run }, undefined, undefined),
       });
       if (violation !== undefined) report(violation, meta.height);
+      const { total } = executor.work;
+      if (total > BLOCK_WORK_BOUND) report({ invariant: "work", detail: `the block has counted ${total} work (GW13)` }, meta.height);
     };
   };
 }

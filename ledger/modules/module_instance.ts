@@ -136,7 +136,8 @@ export function instantiate(
     operations: Object.values(api.operations).map((layout) => {
       const { name } = layout;
       const verify = Object.hasOwn(handlers.verify ?? {}, name) ? handlers.verify?.[name] : undefined;
-      const proofOwner = handlers.withProof?.includes(name) === true ? { name: api.name, verifyProof } : undefined;
+      const proofOwner =
+        handlers.withProof?.includes(name) === true ? { name: api.name, verifyProof, proofWork: handlers.proofWork } : undefined;
       if (proofOwner !== undefined && context.changes.listedProofs && (costsIn(api).gas[name] ?? 0) < PROOF_GAS_MIN)
         throw new TypeError(`${api.name}.${name} has a proof, so it must declare at least ${PROOF_GAS_MIN} gas`);
       return {

@@ -16,6 +16,8 @@ export interface ProofVerifiers {
 export interface ProofOwner {
   readonly name: string;
   readonly verifyProof: ((job: Uint8Array) => boolean) | undefined;
+  /** GW16. */
+  readonly proofWork?: number | undefined;
 }
 
 /** What an operation has passed to `isProven`. */

@@ -19,15 +19,21 @@ interface Parts {
   readonly meter: FeeMeter;
 }
 
-/** Returns a function that charges the transaction in the reader, and says whether its sender could pay. */
-export function createPrepayment({ state, runtime, reader, meter }: Parts, feeAsset: number): () => boolean {
+/** For the transaction in the reader. */
+export interface Prepayment {
+  /** Undefined: a hook has failed. */
+  declaredGas(): number | undefined;
+  /** Takes what `declaredGas` has returned, and says whether the sender could pay. */
+  charge(gas: number | undefined): boolean;
+}
+
+export function createPrepayment({ state, runtime, reader, meter }: Parts, feeAsset: number): Prepayment {
   const { accounts } = state;
   const slots = new Uint8Array(reader.words.buffer, 4 * PAYLOAD.operations);
   const feeKey = accountKey(FEE_ACCOUNT, feeAsset);
   const payerKey = feeKey.slice();
   const cost = new Uint32Array(AMOUNT_WORDS);
 
-  /** Undefined: a hook has failed. */
   function declaredGas(): number | undefined {
     let gas = 0;
     for (let at = 0; at < reader.operationCount * OPERATION_BYTES; at += OPERATION_BYTES) {
@@ -41,8 +47,7 @@ export function createPrepayment({ state, runtime, reader, meter }: Parts, feeAs
     return gas;
   }
 
-  return () => {
-    const gas = declaredGas();
+  function charge(gas: number | undefined): boolean {
     if (gas === undefined || gas === 0) return gas === 0;
     if (!runtime.frame.work.prepay(gas)) return false;
     writeAmount(cost, 0, BigInt(gas) * BigInt(meter.gasPrice));
@@ -53,5 +58,7 @@ export function createPrepayment({ state, runtime, reader, meter }: Parts, feeAs
     const isExact = accounts.move(payer, payee, cost, 0);
     assert(isExact, "L7: prepaid gas in range does not carry");
     return true;
-  };
+  }
+
+  return { declaredGas, charge };
 }

@@ -29,7 +29,8 @@ import { ACCOUNT, ID_WORDS, META } from "../tables/record_layout.ts";
 import type { WorkMeter } from "../work/work_meter.ts";
 import type { NonceVerdict } from "./nonce_store.ts";
 import { allOk, OperationExecutor } from "./operation_executor.ts";
-import { createPrepayment } from "./prepaid_gas.ts";
+import { createPrepayment, type Prepayment } from "./prepaid_gas.ts";
+import { returnSealedFee } from "./sealed_refund.ts";
 import { OPERATIONS_AT, operationCountOf, PAYLOAD } from "./transaction_bytes.ts";
 import { gasOf } from "./transaction_cost.ts";
 import type { FeeEnvelope, TransactionReader } from "./transaction_reader.ts";
@@ -59,7 +60,7 @@ export class TransactionExecutor {
   /** MK30: calls run within an operation, so they have their own executor. */
   readonly #calls: OperationExecutor;
   readonly #storage: StorageExecutor;
-  readonly #prepay: () => boolean;
+  readonly #prepayment: Prepayment;
   readonly #key = new Uint32Array(ACCOUNT.keyWords);
   readonly #fee = new Uint32Array(AMOUNT_WORDS);
   readonly #burnt = new Uint32Array(AMOUNT_WORDS);
@@ -68,6 +69,7 @@ export class TransactionExecutor {
   #payer = 0;
   /** Of the transaction in the reader. */
   #gas = 0;
+  #fuel: number | undefined = 0;
   #context: BlockContext = { height: 0, timeMs: 0, rules: 1 };
   /** L19: the key of the account that receives the fees of bundle and tail, and its slot when the block began. */
   readonly #recipientKey = new Uint32Array(ACCOUNT.keyWords);
@@ -88,7 +90,7 @@ export class TransactionExecutor {
     this.#storage = new StorageExecutor(state, this.#reader, parameters);
     this.#operations = new OperationExecutor(state, dispatch, this.#storage, { long, meter });
     this.#calls = new OperationExecutor(state, dispatch, this.#storage, { long, meter });
-    this.#prepay = createPrepayment({ state, runtime: long.runtime, reader: this.#reader, meter }, parameters.feeAsset);
+    this.#prepayment = createPrepayment({ state, runtime: long.runtime, reader: this.#reader, meter }, parameters.feeAsset);
     this.#feeSlot = state.accounts.find(accountKey(FEE_ACCOUNT, parameters.feeAsset));
     assert(this.#feeSlot !== 0, "the fee account is open since genesis");
   }
@@ -181,7 +183,7 @@ export class TransactionExecutor {
     }
     const charged = handler.envelopeOf === undefined ? "ok" : this.charge(transaction, handler.envelopeOf(transaction));
     if (charged !== "ok") return NOT_RUN[charged];
-    this.#work.begin(gasOf(transaction, this.meter.weights), transaction.operationCount);
+    this.#work.begin(gasOf(transaction, this.meter.weights));
     const outcome = handler.execute(transaction, this.#context);
     this.#work.end();
     return outcome;
@@ -199,14 +201,14 @@ export class TransactionExecutor {
     const { tenancy } = this.#long.runtime;
     const isRevival = tenancy?.isOwnRevival(this.#reader) === true;
     if (isRevival && this.#reviveFirst(tenancy)) return allOk(this.#reader.operationCount);
-    const charged = this.#chargeLoaded();
+    const charged = this.#chargeLoaded(isRevival ? "repeat" : "first");
     return charged === "ok" ? this.#runOperations(isRevival) : NOT_RUN[charged];
   }
 
   #runOperations(isRepeat = false): Outcome {
     const { runtime } = this.#long;
-    this.#work.begin(this.#gas, this.#reader.operationCount, isRepeat);
-    if (runtime.hasPrepaid) runtime.isPrepaid = this.#prepay();
+    this.#work.begin(this.#gas, isRepeat);
+    if (runtime.hasPrepaid) runtime.isPrepaid = this.#prepayment.charge(this.#fuel);
     const outcome = this.#operations.run(this.#context);
     this.#work.end();
     return outcome;
@@ -215,7 +217,7 @@ export class TransactionExecutor {
   /** Runs a transaction that is one long operation, before any fee. */
   #executeAlone(hash: TransactionHash): number {
     const { operationCount } = this.#reader;
-    this.#work.begin(this.#gas, operationCount);
+    this.#work.begin(this.#gas);
     const code = this.#work.isExceeded ? MODULE_CODES.workExceeded : this.#long.execute(0, operationCount, hash);
     this.#work.end();
     return code;
@@ -260,16 +262,18 @@ export class TransactionExecutor {
   charge(transaction: ParsedTransaction, feeEnvelope?: FeeEnvelope): TransactionCodeName {
     this.#reader.load(transaction, feeEnvelope);
     this.#gas = this.meter.gasOfLoaded();
-    return this.#chargeLoaded();
+    return this.#chargeLoaded(transaction.sealed === undefined ? "first" : undefined);
   }
 
-  #chargeLoaded(): TransactionCodeName {
+  /** `turn` is given if the transaction runs next, so that the block must have work for it (GW15). */
+  #chargeLoaded(turn?: "first" | "repeat"): TransactionCodeName {
     const envelope = this.#validateEnvelope(this.#context.height, "ordered");
     if (envelope !== "ok") return envelope;
     this.#useNonce();
     const payee = this.#payee();
     const fee = this.#validateFee(payee);
     if (fee !== "ok") return fee;
+    if (turn !== undefined && !this.#admit(turn === "repeat")) return "blockFull";
     if (this.meter.isOn && !this.#reader.isSealed) this.#meterOpen(payee);
     if (payee !== this.#feeSlot) this.#burn();
     const isExact = this.#moveFee(payee, this.#fee);
@@ -286,7 +290,15 @@ export class TransactionExecutor {
     const isGasPaid = this.meter.countSealed(transaction.operationCount, fitsLane ? this.#gas : 0) && fitsLane;
     if (content !== "ok") return NOT_RUN[content];
     if (!isGasPaid) return NOT_RUN.gasLimitExceeded;
-    return this.#isSenderOpen() ? this.#runOperations() : NOT_RUN.senderClosed;
+    if (!this.#isSenderOpen()) return NOT_RUN.senderClosed;
+    if (this.#admit(false)) return this.#runOperations();
+    returnSealedFee(this.#state, this.#reader, this.#parameters.feeAsset);
+    return NOT_RUN.blockFull;
+  }
+
+  #admit(isRepeat: boolean): boolean {
+    this.#fuel = this.#long.runtime.hasPrepaid ? this.#prepayment.declaredGas() : 0;
+    return this.#work.admit(this.#gas, this.#fuel, isRepeat);
   }
 
   /** MK30: runs the call in the reader, and returns its codes. Undefined: its sender could not send a transaction (L4). */

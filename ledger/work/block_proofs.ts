@@ -11,12 +11,15 @@ import type { ModuleRuntime } from "../modules/runtime.ts";
 import type { GroupExecutor } from "../transactions/group_executor.ts";
 import { OPERATIONS_AT } from "../transactions/transaction_bytes.ts";
 import { type CostTerms, gasOf } from "../transactions/transaction_cost.ts";
+import { fixedWorkOf } from "./block_work.ts";
 
-/** `position` is that of its transaction in the block, and `work` is what that transaction's gas buys. */
+/** `position` is that of its transaction in the block, `work` is what that transaction's gas buys, and `extra` is what verifying takes
+ *  beyond that. Without a job, the list had no room for the transaction (GW15). */
 export interface ListedJob {
-  readonly job: Job;
+  readonly job: Job | undefined;
   readonly position: number;
   readonly work: number;
+  readonly extra: number;
 }
 
 interface Found {
@@ -49,7 +52,7 @@ export class BlockProofs {
     };
     const listed = this.listOf(block);
     if (listed === undefined) this.#dryRun(block, this.#find(block.transactions), poll);
-    for (const { job } of listed ?? []) poll(job);
+    for (const { job } of listed ?? []) if (job !== undefined) poll(job);
     return isAnyMissing;
   }
 
@@ -60,12 +63,15 @@ export class BlockProofs {
     const all = this.#find(block.transactions);
     if (all.length === 0) return [];
     const workOf = (transaction: ParsedTransaction): number => WORK_PER_GAS * gasOf(transaction, meter.weights);
-    let room = BLOCK_WORK_MAX - LANE_WORK_MIN - OPENING_WORK * sealedCountOf(block.transactions);
+    const sealedCount = sealedCountOf(block.transactions);
+    const { lane, open } = fixedWorkOf({ transactions: block.transactions }, sealedCount);
+    const workMax = Math.min(BLOCK_WORK_MAX - LANE_WORK_MIN - OPENING_WORK * sealedCount, BLOCK_WORK_MAX - lane - open);
+    let room = workMax;
     const found = all.filter(({ transaction }) => {
       room -= workOf(transaction);
       return room >= 0;
     });
-    const key = [block.height, block.timeMs, block.rules, ...found.flatMap((each) => [each.position, each.transaction.hash])].join();
+    const key = [block.height, block.timeMs, block.rules, workMax, ...all.flatMap((each) => [each.position, each.transaction.hash])].join();
     const { instances } = this.#runtime;
     if (this.#last?.key === key && this.#last.instances === instances) return this.#last.jobs;
     const asked = new Map<string | undefined, Job>();
@@ -74,10 +80,16 @@ export class BlockProofs {
       asked.set(this.#runtime.frame.transaction, job);
       return false;
     });
-    const jobs = found.flatMap(({ position, transaction }) => {
+    room = workMax;
+    const jobs = all.flatMap(({ position, transaction }, index): ListedJob[] => {
       const job = asked.get(transaction.hash);
       asked.delete(transaction.hash);
-      return job === undefined ? [] : [{ job, position, work: workOf(transaction) }];
+      if (job === undefined && index < found.length) return [];
+      const work = workOf(transaction);
+      const whole = Math.max(work, job?.owner.proofWork ?? 0);
+      if (index >= found.length || whole > room) return [{ job: undefined, position, work: 0, extra: 0 }];
+      room -= whole;
+      return [{ job, position, work, extra: whole - work }];
     });
     this.#last = { key, instances, jobs };
     return jobs;

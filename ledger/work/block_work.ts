@@ -14,19 +14,28 @@ export interface BlockWork {
   readonly bundle: number;
   /** By the name of each module whose hooks have done any. */
   readonly hooks: Readonly<Record<string, number>>;
+  /** GW13: of the whole block. */
+  readonly total: number;
 }
 
-export const NO_WORK: BlockWork = { transactions: [], bundle: 0, hooks: {} };
+export const NO_WORK: BlockWork = { transactions: [], bundle: 0, hooks: {}, total: 0 };
 
-export function fixedWorkOf({ transactions, opened, bundle = [] }: Pick<ExecutableBlock, "transactions" | "opened" | "bundle">): number {
+/** Of the sealed lane, and of all other transactions. */
+export function fixedWorkOf(
+  { transactions, bundle = [] }: Pick<ExecutableBlock, "transactions" | "bundle">,
+  sealedCount: number,
+): Readonly<Record<"lane" | "open", number>> {
   const span: Span = { bytes: new Uint8Array(0), start: 0, end: 0 };
   // A longer lane was ordered before the revision was raised.
-  let work = OPENING_WORK * Math.min(opened.length, LANE_SEALED_MAX);
+  let lane = OPENING_WORK * Math.min(sealedCount, LANE_SEALED_MAX);
+  let open = 0;
   for (let position = 0; position < transactions.length; position++) {
     const isRow = transactions.locate?.(position, span) === true;
-    work += workOfBytes(isRow ? span.end - span.start : (transactions.at(position) as ParsedTransaction).bytes.length);
+    const work = workOfBytes(isRow ? span.end - span.start : (transactions.at(position) as ParsedTransaction).bytes.length);
+    if (position < sealedCount) lane += work;
+    else open += work;
   }
-  return bundle.flat().reduce((sum, { bytes }) => sum + workOfBytes(bytes.length), work);
+  return { lane, open: bundle.flat().reduce((sum, { bytes }) => sum + workOfBytes(bytes.length), open) };
 }
 
 const workOfBytes = (length: number): number =>

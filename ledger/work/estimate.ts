@@ -34,7 +34,7 @@ export function estimateGas(
   const lockedBefore = state.deposits.lockedBy(sender, 0);
   state.undo.open();
   runtime.isInDryRun = true;
-  work.begin(ESTIMATE_GAS_MAX, reader.operationCount);
+  work.begin(ESTIMATE_GAS_MAX);
   const left = work.left;
   const hasRun = runtime.proofs.unverified(() => calls.runRemote()) !== undefined;
   // What calls spend of their own allowances is not the sender's to pay.

@@ -8,7 +8,8 @@ import type { Changes } from "../../types/revisions.ts";
 import type { VerifyEd25519 } from "../../types/suites.ts";
 import type { Frame, Metering } from "../modules/frame.ts";
 import type { UndoLog } from "../tables/undo_log.ts";
-import type { LegacyWork, Work } from "./interface.ts";
+import type { BlockShare, LegacyWork, Work } from "./interface.ts";
+import type { WorkMeter } from "./work_meter.ts";
 
 export function workOf(api: ModuleApi, frame: Frame): Work {
   const { work: meter } = frame;
@@ -27,6 +28,7 @@ export function workOf(api: ModuleApi, frame: Frame): Work {
     chargeAfter(work) {
       if (meter.isOn) meter.add(wholeOf(work));
     },
+    block: blockShareOf(api, meter),
   };
 
   function hookLeft(): number {
@@ -48,6 +50,19 @@ export function legacyWorkOf(api: ModuleApi, { work: meter }: Frame): LegacyWork
       return !meter.isExceeded;
     },
     take: (work) => !meter.isOn || meter.take(wholeOf(work)),
+    block: blockShareOf(api, meter),
+  };
+}
+
+function blockShareOf({ id }: ModuleApi, meter: WorkMeter): BlockShare {
+  const { budget } = meter;
+  return {
+    get left() {
+      return budget.left;
+    },
+    take: (work) => budget.take(id, wholeOf(work)),
+    count: (work) => meter.countForBlock(wholeOf(work)),
+    release: (work) => meter.countForBlock(-wholeOf(work)),
   };
 }
 

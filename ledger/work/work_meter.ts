@@ -1,20 +1,26 @@
-/** Counts work from revision 1 on: against the running transaction's allowance (GW2), a module's hooks (GW9) and the block (GW10). It is
+/** Counts work from revision 1 on: against the running transaction's allowance (GW2), a module's hooks (GW9) and the block (GW10, GW13). It is
  *  outside the undo log, so no rollback gives work back. */
 
 import {
   BLOCK_WORK_MAX,
+  FREE_FUEL_GAS_MAX,
   FUEL_GAS_WORK,
   LANE_WORK_MIN,
+  MOVEMENT_WORK,
   OVERDRAFT_MAX,
   SEALED_WORK_RESERVED,
+  STATEMENT_WORK,
   WORK_BASE,
   WORK_PER_GAS,
 } from "../../types/fees/work.ts";
 import { MODULE_ID_MAX } from "../../types/modules/limits.ts";
+import { BlockBudget } from "./block_budget.ts";
 
 const UNLIMITED = Number.POSITIVE_INFINITY;
 /** The id of the kernel, which has no hooks. */
 const NOBODY = 0;
+/** The most that recording a fee takes: it has three movements in a built block. */
+const FEE_WORK_MAX = 6 * (MOVEMENT_WORK + STATEMENT_WORK);
 
 export class WorkMeter {
   /** Whether `pricedWork` is in force. */
@@ -27,6 +33,7 @@ export class WorkMeter {
   owner = NOBODY;
   /** By module id, the work of its hooks in this block. */
   readonly hooks = new Float64Array(MODULE_ID_MAX + 1);
+  readonly budget = new BlockBudget();
   /** The value of `spent` at which the allowance ends. */
   #limit = UNLIMITED;
   /** `spent` when the running transaction began, and the least that it takes from the block. */
@@ -40,6 +47,10 @@ export class WorkMeter {
   /** The part of `#blockLeft` that is reserved for later transactions, and the most that the next one gets of it. */
   #kept = 0;
   #keptEach = 0;
+  /** The block has work for the transaction that begins next: `admit` has said so, or it was charged beforehand (GW8). */
+  #isAdmitted = false;
+  #isCharged = false;
+  #hasTransactionsBegun = false;
 
   /** Whether an allowance applies. */
   get isLimited(): boolean {
@@ -50,10 +61,17 @@ export class WorkMeter {
     return this.isExceeded ? 0 : this.#limit - this.spent;
   }
 
+  /** GW13: call it before the hooks. */
+  beginBlock(parts: Parameters<BlockBudget["open"]>[0]): void {
+    this.#hasTransactionsBegun = false;
+    this.budget.open(parts);
+  }
+
   /** Call before the first transaction of a block or a dry run. `fixed` is the work that its transactions cause whether they run or not. */
   beginTransactions(fixed: number): void {
     this.spent = 0;
-    this.#blockStart = Math.max(0, BLOCK_WORK_MAX - fixed);
+    this.#hasTransactionsBegun = true;
+    this.#blockStart = this.budget.forTransactions(fixed);
     this.#blockLeft = this.#blockStart;
     this.#kept = 0;
     this.#keptEach = 0;
@@ -75,16 +93,40 @@ export class WorkMeter {
     this.#keptEach = UNLIMITED;
   }
 
-  /** Opens the allowance of a transaction. One that runs again (CS5) has had what was reserved for it. */
-  begin(gas: number, slots: number, isRepeat = false): void {
+  /** GW13: after the last transaction of a block. */
+  endTransactions(): void {
+    this.#hasTransactionsBegun = false;
+    this.budget.beginClosing(this.#blockStart - this.#blockLeft);
+  }
+
+  /** GW15: whether the block has work for a transaction with this gas and prepaid gas. If so, `begin` must follow. */
+  admit(gas: number, fuel = 0, isRepeat = false): boolean {
+    if (!this.isOn || this.#isCharged) return true;
+    const allowance = WORK_PER_GAS * gas + WORK_BASE;
+    const reserved = this.#reservedOf(allowance, isRepeat);
+    const needed = fuel === 0 || fuel > FREE_FUEL_GAS_MAX ? allowance : allowance + FEE_WORK_MAX + FUEL_GAS_WORK * fuel;
+    this.#isAdmitted = this.#blockLeft >= -OVERDRAFT_MAX && needed <= reserved + Math.max(0, this.#blockLeft - this.#kept);
+    if (!this.#isAdmitted) this.#kept -= reserved;
+    return this.#isAdmitted;
+  }
+
+  /** A transaction that runs again (CS5) has had what was reserved for it. */
+  #reservedOf(allowance: number, isRepeat: boolean): number {
+    return isRepeat ? 0 : Math.min(allowance, this.#keptEach, this.#kept);
+  }
+
+  /** Opens the allowance of a transaction. */
+  begin(gas: number, isRepeat = false): void {
     if (!this.isOn) return;
     const allowance = WORK_PER_GAS * gas + WORK_BASE;
-    const reserved = isRepeat ? 0 : Math.min(allowance, this.#keptEach, this.#kept);
+    const reserved = this.#reservedOf(allowance, isRepeat);
+    const isSure = this.#isAdmitted || this.#isCharged;
+    this.#isAdmitted = false;
     this.#kept -= reserved;
-    const room = Math.max(reserved, this.#blockLeft - this.#kept);
-    // GW10: declared gas also stands for work that nothing counts.
-    const least = gas > slots ? WORK_PER_GAS * gas : 0;
-    this.isExceeded = least > room || this.#blockLeft < -OVERDRAFT_MAX;
+    const room = isSure ? allowance : Math.max(reserved, this.#blockLeft - this.#kept);
+    // GW10: gas also stands for work that nothing counts.
+    const least = WORK_PER_GAS * gas;
+    this.isExceeded = !isSure && (least > room || this.#blockLeft < -OVERDRAFT_MAX);
     this.#least = this.isExceeded ? 0 : least;
     this.#start = this.spent;
     this.#limit = this.spent + Math.min(room, allowance);
@@ -114,6 +156,13 @@ export class WorkMeter {
     if (this.spent > this.#limit) this.isExceeded = true;
     // GW4: the recorded movements of a fee come before the allowance.
     if (this.owner === NOBODY && !this.isLimited) this.#blockLeft -= work;
+    if (this.owner !== NOBODY) this.budget.used += work;
+  }
+
+  /** GW13: counts work for the block alone. */
+  countForBlock(work: number): void {
+    if (this.owner === NOBODY && this.#hasTransactionsBegun) this.#blockLeft -= work;
+    else this.budget.used += work;
   }
 
   /** Outside transactions and other modules' hooks, the work from now on is that of this module's hooks. Returns the owner to restore. */
@@ -126,7 +175,7 @@ export class WorkMeter {
   /** GW9: what the hooks of this module may still spend. It has no bound in a transaction. */
   hookWorkLeft(module: number, hookWork: number | undefined): number {
     if (!this.isOn || hookWork === undefined || this.isLimited) return UNLIMITED;
-    return Math.max(0, hookWork - (this.hooks[module] as number));
+    return Math.max(0, Math.min(hookWork - (this.hooks[module] as number), this.budget.left));
   }
 
   /** MK37, GW10: returns false, and stops the transaction, unless the block has room for burning this much prepaid gas. */
@@ -150,9 +199,20 @@ export class WorkMeter {
     const [left, kept] = [this.#blockLeft, this.#kept];
     this.#blockLeft += work;
     this.#kept += work;
+    this.#isCharged = true;
     const result = run();
+    this.#isCharged = false;
     this.#blockLeft = Math.min(left, this.#blockLeft);
     this.#kept = Math.min(kept, this.#kept);
+    return result;
+  }
+
+  /** GW15: runs a transaction that the block has no work for. */
+  withoutWork<R>(run: () => R): R {
+    const left = this.#blockLeft;
+    this.#blockLeft = Number.NEGATIVE_INFINITY;
+    const result = run();
+    this.#blockLeft = left;
     return result;
   }
 

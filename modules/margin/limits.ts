@@ -116,6 +116,11 @@ export const POSITION_WORK = 24;
 export const TOP_UP_WORK = 16;
 export const FORCED_WORK = 32;
 export const CALL_WORK = 8;
+/** X143: what the block is charged beyond the slot: for an order that begins or ends, for a new position, and for a taker's first
+ *  trade beyond that of a spot market (X140). */
+export const OPEN_LOTS_WORK = 5;
+export const NEW_POSITION_WORK = 10;
+export const TAKER_WORK = 16;
 
 const { tables } = margin;
 assert(MARGIN_LIMITS.accountsMax + FUNDS_MAX < 2 ** tables.accounts.depth, "accounts and funds fit their table");

@@ -91,6 +91,15 @@ export const GRAINS_MAX = 2 ** 52;
 export const PRICE_MAX = 2 ** 30;
 /** GW4: the work of ending an old order, with its event and its part of the state root. */
 export const ORDER_END_WORK = 8;
+/** X140: the work of a trade, of one unit of its weight beyond 1 (X132), and of looking at one of a subaccount's orders. */
+export const SPOT_TRADE_WORK = 12;
+export const CONTRACT_TRADE_WORK = 32;
+export const WEIGHT_WORK = 10;
+export const LOOK_WORK = 1 / 32;
+/** X141: of one order in the search for an auction's price. */
+export const AUCTION_ORDER_WORK = { spot: 0.5, contract: 0.75 } as const;
+/** X142: what a shard may spend of the work of an operation's slot on ending orders. */
+export const ENTRY_WORK = 4;
 
 assert(MARKET_LIMITS.assetsMax < 2 ** MARKET_DEPTHS.assets, "admitted assets fit their tree");
 assert(MARKET_LIMITS.marketsMax < 2 ** MARKET_DEPTHS.markets, "markets fit their tree");

@@ -232,7 +232,7 @@ export function createWorld(scenario: Scenario, options: WorldOptions): World {
 const INDEX_SEED = sha256(asciiBytes("sealstone/simulator/index"));
 /** MK51: the auditor's model has no modules' tables, so one validator checks them. The auditor checks applications. */
 const AUDIT = auditWith((violation, height) => {
-  if (violation.invariant === "conservation") throwViolation(violation, height);
+  if (violation.invariant !== "application") throwViolation(violation, height);
 });
 
 const REAL_ED25519: Ed25519Suite = { publicKeyOf: ed25519PublicKeyOf, sign: signEd25519, verify: verifyEd25519 };

@@ -4,6 +4,7 @@ import { ContainerType, ListCompositeType, VectorCompositeType } from "@chainsaf
 import { sha256 } from "../../crypto/hashes.ts";
 import type { BlockInfo, Handlers, ModuleContext, ModuleState, TableReader, WorkBounds } from "../../ledger/modules/interface.ts";
 import { WORK_DEFAULTS } from "../../ledger/modules/limits.ts";
+import { UNBOUNDED_BLOCK } from "../../ledger/work/interface.ts";
 import { concatBytes, fromHex } from "../../types/bytes.ts";
 import { costsIn } from "../../types/modules/costs.ts";
 import type { Layout, ModuleApi, Named, TableApi, Values } from "../../types/modules/declaration.ts";
@@ -187,6 +188,7 @@ export class ModelModule {
       },
       charge: (work) => (isPriced ? calls.charge(Math.ceil(work)) : undefined),
       chargeAfter: (work) => calls.chargeAfter(Math.ceil(work)),
+      block: UNBOUNDED_BLOCK,
     };
   }
 

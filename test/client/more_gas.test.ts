@@ -67,3 +67,23 @@ t.test("GW12: a node that only claims the failure is not shown the operations, w
   const [send, prove] = [async () => executed([LINKED, EXCEEDED], "none"), async () => unproven];
   t.same([await sendWithGas({ session, slots: linked(payments(2)), options: {}, send, prove }), asked], [unproven, []]);
 });
+
+t.test("GW18: what a block had no work for is sent again, but only with a proof and a nonce of the SDK's own", async (t) => {
+  const full = (proven = "result") => ({ type: "executed", ok: false, proven, status: { code: 118, operationCodes: [] } });
+  const done = executed([OK, OK]);
+  const cases = [
+    ["two full blocks", [full(), full(), done], undefined, {}, [true, 3]],
+    ["urgent, with a fixed fee", [full(), done], undefined, { urgent: true, fee: 9n }, [true, 2]],
+    ["the nonce is the caller's", [full()], undefined, { nonce: 7 }, [false, 1]],
+    ["proven afterwards", [full("none"), done], full(), {}, [true, 2]],
+    ["the node has lied", [full("none"), done], done, {}, [true, 1]],
+    ["only inclusion is proven", [full("inclusion"), done], undefined, {}, [false, 1]],
+    ["all blocks are full", new Array(9).fill(full()), undefined, {}, [false, 8]],
+  ];
+  for (const [what, results, proven, options, wanted] of cases) {
+    let sent = 0;
+    const send = async () => results[sent++];
+    const result = await sendWithGas({ session: { options: {} }, slots: payments(2), options, send, prove: async () => proven });
+    t.same([result.ok, sent], wanted, what);
+  }
+});

@@ -326,7 +326,8 @@ for (const row of SEALED_ROWS) {
 
 t.test("L5: TRANSACTION_CODES: every code is produced by a row and described", async (t) => {
   // What it takes that a lane closes an account stands in storage.test.ts, and reports stand in member_conduct.test.ts.
-  const produced = new Set(["senderClosed", "reportVoid", ...[...TRANSACTION_ROWS, ...SEALED_ROWS].map((row) => row.code)]);
+  // Full blocks stand in work/block_budget.test.ts.
+  const produced = new Set(["senderClosed", "reportVoid", "blockFull", ...[...TRANSACTION_ROWS, ...SEALED_ROWS].map((row) => row.code)]);
   t.strictSame([...produced].sort(), Object.keys(TRANSACTION_CODES).sort());
   t.strictSame(Object.keys(TRANSACTION_CODE_DESCRIPTIONS), Object.keys(TRANSACTION_CODES));
   t.equal(describeCode(127), "unknown code 127");

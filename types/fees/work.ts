@@ -9,6 +9,8 @@ export const WORK_BASE = 64;
 /** GW4: an Ed25519 check, and one side of a recorded movement. */
 export const SIGNATURE_WORK = 64;
 export const MOVEMENT_WORK = 20;
+/** GW16: what the block is charged beside that for adding the side to its statement. */
+export const STATEMENT_WORK = 20;
 
 /** GW1: of a long operation that declares none, and of a plan, which may have 128 signatures. */
 export const GAS_DEFAULT = 128;
@@ -17,13 +19,23 @@ export const PLAN_GAS = 1_024;
 export const PROOF_GAS_MIN = 1_024;
 /** GW9: the pending transfers that expire in one block. */
 export const BLOCK_EXPIRIES_MAX = 1_024;
+/** GW13: what the block is charged for one. */
+export const EXPIRY_WORK = 10;
 /** GW7. */
 export const BUNDLE_GAS_MAX = 16_384;
 export const LANE_SEALED_MAX = 512;
 /** GW7: what an open transaction takes of a block's gas beside its own, for its signature and WORK_BASE. */
 export const TRANSACTION_GAS = (SIGNATURE_WORK + WORK_BASE) / WORK_PER_GAS;
 
-/** GW10: the work of all transactions of a block, and of the hooks of all built-in modules. */
+/** GW13: the budget of a whole block, and the bound that it keeps with what may pass it. */
+export const BLOCK_TOTAL_WORK = 7 * 2 ** 18;
+export const BLOCK_WORK_BOUND = 2_000_000;
+/** GW13: what the passes and hooks before them leave to the transactions, and to matching and the hooks after them. */
+export const TRANSACTIONS_WORK_MIN = 2 ** 16;
+export const CLOSING_WORK_MIN = 2 ** 17;
+/** GW15: a transaction that prepays more gas pays its fee even if the block has no work for it. */
+export const FREE_FUEL_GAS_MAX = 2 ** 17;
+/** GW10: the most work of all transactions of a block, and of the hooks of all built-in modules. */
 export const BLOCK_WORK_MAX = 2 ** 20 + 2 ** 18;
 export const BLOCK_HOOK_WORK_MAX = 2 ** 19;
 /** GW10: what a block is charged for 64 bytes of a transaction, for checking and decrypting a sealed one, and for a gas of fuel that was burnt. */

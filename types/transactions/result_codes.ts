@@ -70,6 +70,7 @@ export const TRANSACTION_CODES = {
   gasLimitExceeded: 114,
   returned: 115,
   senderClosed: 116,
+  blockFull: 118,
 } as const;
 export type TransactionCodeName = keyof typeof TRANSACTION_CODES;
 
@@ -113,6 +114,7 @@ export const TRANSACTION_CODE_DESCRIPTIONS: Readonly<Record<TransactionCodeName,
     "The fee is paid; an earlier transaction of the sealed lane closed the sender's account.",
     "Have the account opened again, and seal again.",
   ),
+  blockFull: describe("Its block had no work left. Nothing ran and no fee is paid; the nonce is used.", "Sign again with a new nonce."),
 };
 
 export const OPERATION_CODE_DESCRIPTIONS: Readonly<Record<OperationCodeName, CodeDescription>> = {

@@ -36,6 +36,7 @@ export const REASONS: ReadonlyMap<string, string> = new Map(
     badBody: "it could not be decrypted",
     returned: "the validators had lost the decryption key",
     senderClosed: "sender's account was closed",
+    blockFull: "the block had no work left",
     malformedRun: "malformed operation",
     vetoed: "a module rejected it",
     workExceeded: "work limit exceeded",

@@ -26,7 +26,7 @@ import type { Context } from "../context.ts";
 import { isTooEarly } from "../epochs/before_members.ts";
 import { endAbove, endOfBlock } from "../epochs/epoch_end.ts";
 import { answersFor } from "../epochs/readiness_flow.ts";
-import { createGasBudget, fitsBlockGas, workBeside } from "../offer_flow.ts";
+import { createGasBudget, fitsBlockGas, leavesWorkForPasses, workBeside } from "../offer_flow.ts";
 import { refusalOfKeygen } from "../sealing/keygen_flow.ts";
 import { askForMissing } from "../sealing/list_flow.ts";
 import { keyIdFor, NO_KEY, needsLists, type Sealing } from "../sealing/sealing.ts";
@@ -69,6 +69,7 @@ export function buildBlock(context: Context, effect: BuildEffect, author: Author
   const isEmpty = isTail || effect.height - executed.executedHeight > EXECUTION_LAG_MAX || !isBranchKnown(context, effect.parentHash);
   const isPaid = (tail: readonly ParsedTransaction[]): boolean =>
     fitsBlockGas(context.blocks.execution.gasCounterAt(executed.executedHeight), tail) &&
+    leavesWorkForPasses(context, tail) &&
     isTailPaid(tail, () => createSolvency(context, { parentHash: effect.parentHash, lane: lane.transactions }));
   const built: BidChoice = isEmpty ? { reason: "empty" } : chooseBid(context, { ...effect, ...executed, isPaid });
   if (built.reason !== undefined) context.builders.selfBuilt[built.reason]++;
@@ -206,7 +207,9 @@ function selectTransactions(
   const answers = answersFor(context, carried).filter(isDue);
   const countMax = Math.min(context.config.blockTransactionsMax, BLOCK_TRANSACTIONS_MAX - lane.length - answers.length);
   const dropped: { readonly pooled: Pooled; readonly refusal: Refusal }[] = [];
-  const workMax = context.application.query("changesAt", effect.executedHeight).pricedWork ? workBeside(lane) : undefined;
+  const { application } = context;
+  const isPriced = application.query("changesAt", effect.executedHeight).pricedWork;
+  const workMax = isPriced ? Math.min(workBeside(lane), application.query("leaderWork")) : undefined;
   const takeGas = createGasBudget(context.blocks.execution.gasCounterAt(effect.executedHeight), 1, workMax);
   for (const answer of answers) takeGas?.(answer);
   let keygenCount = 0;

@@ -62,6 +62,8 @@ export interface WorldOptions {
   /** 0 unless given. */
   readonly revision?: number;
   readonly accountDeposit?: bigint;
+  /** Of the chain. Transactions then offer what `feePerTransaction` asks. */
+  readonly chain?: Partial<Genesis["parameters"]>;
   /** Of both perpetuals. */
   readonly terms?: Partial<ListedContract>;
   /** X87: of both feeds; 10% unless given. */
@@ -133,6 +135,7 @@ export class MarginWorld {
   /** Both contracts are live when it returns. */
   constructor(options: WorldOptions = {}) {
     this.#options = options;
+    this.feeMax = BigInt(options.chain?.feePerTransaction ?? 0);
     this.genesis = withRevision(genesisOf(options), options.revision ?? 0);
     this.ledger = this.create();
     this.second();
@@ -284,7 +287,7 @@ export const activeOf = ({ modules }: Ledger, { id }: ModuleApi): ActiveModule =
 
 const encoded = (operation: Plan[1]): readonly Operation[] => ("type" in operation ? [encodeMarketOperation(operation)] : operation);
 
-function genesisOf({ terms, fees, signers, jump = "10%", traders = [], later = [], accountDeposit = 0n }: WorldOptions): Genesis {
+function genesisOf({ terms, fees, signers, jump = "10%", traders = [], later = [], accountDeposit = 0n, chain }: WorldOptions): Genesis {
   const markets = { venue: idOf("venue"), subaccountFee: 1n, ...DEFAULT_MARKET_FIGURES };
   const contracts = formatContractList(["BTC/USD", "ETH/USD"].map((feed) => ({ feed, asset: USD, lot: "0.01", tick: "0.01", ...terms })));
   const modules = [
@@ -315,6 +318,7 @@ function genesisOf({ terms, fees, signers, jump = "10%", traders = [], later = [
       keygenWindowMs: 2_000,
       builderBondMin: 0n,
       accountDeposit,
+      ...chain,
     },
     validators: [{ ...keys, ed25519PublicKey: VALIDATOR_KEY, weight: 1 }],
     assets: [USD, COIN].map((asset) => ({ asset, decimals: 6, issuer: idOf("issuer") })),

@@ -6,6 +6,7 @@ import { checkStep } from "./clearing.ts";
 import { emitCalled, emitClosed } from "./events.ts";
 import { holdersOf } from "./losses.ts";
 import { advanceSecond } from "./marks.ts";
+import { holdersWorkOf, rankingWorkOf } from "./passes.ts";
 import { type Contract, type Position, STATUS } from "./records.ts";
 import type { Store } from "./store.ts";
 import { oldestOf } from "./triggers.ts";
@@ -26,6 +27,7 @@ export function beginBlock(store: Store): void {
     store.sync();
   }
   updateCalls(store);
+  store.context.work.block.count(rankingWorkOf(store));
   store.flush();
 }
 
@@ -37,6 +39,7 @@ function settle(store: Store, contract: Contract, budget: number): number {
   const { market } = contract;
   const { mark } = contract.price;
   const fund = store.fundOf(contract);
+  store.context.work.block.count(holdersWorkOf(contract));
   const holders = store.accountsAt(holdersOf(contract, ({ account }) => account !== fund).subarray(0, budget));
   for (const account of holders) {
     const { size } = account.positionIn(contract) as Position;

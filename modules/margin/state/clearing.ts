@@ -1,6 +1,7 @@
 /** The clearing that the markets call for contract markets (X84). Each call begins by reading again what a rollback has taken back. */
 
 import { type Clearing, ORDER_FLAGS } from "../../markets/state/service.ts";
+import { NEW_POSITION_WORK, OPEN_LOTS_WORK, TAKER_WORK } from "../limits.ts";
 import { Fills } from "./fills.ts";
 import { chooseForced, type ForcedQueues, sendForced } from "./liquidation.ts";
 import { acceptedLots, addOpen, refusalOf } from "./orders.ts";
@@ -20,6 +21,7 @@ export function createClearing(store: Store): Clearing {
   const accountAt = (slot: number): Account => store.accounts[slot] as Account;
   const changeOpen = (slot: number, market: number, flags: number, lots: number, orders: number): void => {
     const contract = contractOf(market);
+    store.context.work.block.count(OPEN_LOTS_WORK + (accountAt(slot).positionIn(contract) === undefined ? NEW_POSITION_WORK : 0));
     const position = store.openPosition(accountAt(slot), contract);
     addOpen(position, flags, lots, orders);
     store.removeIfEmpty(position);
@@ -46,6 +48,7 @@ export function createClearing(store: Store): Clearing {
     },
     covered(slot, market, flags, price, size) {
       const contract = contractOf(market);
+      store.context.work.block.count(valuationWorkOf(accountAt(slot)) - 1);
       return fills.covered(accountAt(slot), contract, flags, price, size);
     },
     reference: (market) => listed(market)?.price.mark ?? 0,
@@ -62,6 +65,8 @@ function chargeLargeAccount({ context }: Store, account: Account, flags: number)
   const isMaker = (flags & (ORDER_FLAGS.postOnly | ORDER_FLAGS.quote)) !== 0;
   const work = (isMaker ? 2 : 10) * (valuationWorkOf(account) - 1);
   if (work > 0 && context.changes.boundedTrading && !context.markets.takeFreeWork(work)) context.work.charge(work);
+  else context.work.block.count(work);
+  if (!isMaker) context.work.block.count(TAKER_WORK);
 }
 
 /** Ends a step outside the markets' own. It throws, so that a failure reaches the node's log (MK8). */

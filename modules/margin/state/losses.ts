@@ -8,6 +8,7 @@ import { addCash, changePosition, payIn } from "./bookings.ts";
 import { collateralValueOf } from "./collateral.ts";
 import { emitClosed } from "./events.ts";
 import { mulDivFloor, smallest } from "./numbers.ts";
+import { takeDeleveraging } from "./passes.ts";
 import { noteEquity } from "./profits.ts";
 import { type Account, type Contract, type Position, STATUS } from "./records.ts";
 import { SLOTS, type SlotSet } from "./slot_set.ts";
@@ -170,6 +171,8 @@ function deleveragePortfolio(store: Store, fund: Account, floor: number, cuts: C
 
 /** X46: closes a fund's position against the other side, which shares `spare`. X131: or as much of it as so many holders have. */
 function deleverage(store: Store, { account: fund, contract, size: held }: Position, spare: number, cuts: Cuts): void {
+  if (cuts.left < 0) return;
+  if (!takeDeleveraging(store, contract, cuts.max)) cuts.left = -1;
   if (cuts.left < 0) return;
   const { market, pool } = contract;
   const { mark } = contract.price;

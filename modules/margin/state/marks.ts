@@ -10,6 +10,7 @@ import { fundingPpmOf, priceAfter } from "./funding.ts";
 import { ImpactReading } from "./impact.ts";
 import { absorbLosses, endOrders } from "./losses.ts";
 import { mulDivFloor } from "./numbers.ts";
+import { valuingWorkOf } from "./passes.ts";
 import { takeTurns } from "./profits.ts";
 import { type Account, type Contract, type Pool, type Price, STATUS } from "./records.ts";
 import type { Store } from "./store.ts";
@@ -111,6 +112,10 @@ function moveOf(
 function tryMoves(store: Store, moves: readonly Move[]): MoveResult {
   let result: MoveResult = "failed";
   store.flush();
+  const { block } = store.context.work;
+  // X143: marks that end up waiting have the accounts valued a second time.
+  const valuing = valuingWorkOf(store);
+  if (!block.take(2 * valuing)) return "waiting";
   const isKept = store.context.attempt(() => {
     const dated = store.series.rules?.planMoves(moves);
     for (const { contract, price } of [...moves, ...(dated?.moves ?? [])]) contract.watched = price;
@@ -130,6 +135,7 @@ function tryMoves(store: Store, moves: readonly Move[]): MoveResult {
   }, CANNOT_WAIT);
   store.sync();
   watchPresentPrices(store);
+  if (isKept && (result as MoveResult) === "moved") block.release(valuing);
   return isKept ? result : "failed";
 }
 

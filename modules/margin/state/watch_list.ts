@@ -52,7 +52,7 @@ export class WatchList implements Undoable {
   readonly #store: Watched;
   readonly #due: number[] = [];
   /** The accounts that have neither bounds nor a copy of their lots. */
-  readonly #scanned = new SlotSet();
+  readonly scanned = new SlotSet();
   #isPriceNoted = false;
   /** What the portfolios were last valued with. */
   #inputs: readonly unknown[] = [];
@@ -141,7 +141,7 @@ export class WatchList implements Undoable {
     for (const { watched, listing, status } of [...contracts, ...series.all]) inputs.push(watched, listing, status === STATUS.settling);
     const isSame = inputs.length === before.length && inputs.every((input, at) => input === before[at]);
     this.#inputs = inputs;
-    for (const slot of this.#scanned.slots()) if (!isSame || accounts[slot]?.collateral !== undefined) this.#enqueue(slot, 0);
+    for (const slot of this.scanned.slots()) if (!isSame || accounts[slot]?.collateral !== undefined) this.#enqueue(slot, 0);
   }
 
   /** Returns whether any has changed. */
@@ -182,7 +182,7 @@ export class WatchList implements Undoable {
     const scanned = account?.isScanned ? FLAG.isScanned : 0;
     const wasScanned = (this.#flags[slot] as number) & FLAG.isScanned;
     if (wasScanned !== 0) this.debts.forget(slot);
-    if (scanned !== wasScanned) this.#scanned.toggle(slot);
+    if (scanned !== wasScanned) this.scanned.toggle(slot);
     let first = 0;
     for (const { entry, size, whole, fraction, contract } of scanned === 0 ? (account?.positions ?? []) : []) {
       if (size === 0) continue;

@@ -5,6 +5,7 @@ import { GONE_REASONS } from "../../../types/markets/market_event.ts";
 import { ORDER_OPTIONS } from "../../../types/markets/market_operation.ts";
 import { MARKET_STATES } from "../../../types/markets/markets.ts";
 import { findAuctionPrice } from "./auction_price.ts";
+import { auctionWorkOf } from "./auction_work.ts";
 import { inOrderOfEntry } from "./entry_order.ts";
 import { MARKET, ORDER } from "./market_layout.ts";
 import type { MarketStep } from "./market_step.ts";
@@ -28,8 +29,8 @@ export class MarketAuction {
     this.#waiting.set(market, (this.#waiting.get(market) ?? new Set<number>()).add(order));
   }
 
-  /** `isTrading` false: no auction runs, even if it is due. */
-  run(work: MarketWork, { isTrading }: { readonly isTrading: boolean }): void {
+  /** `isTrading` false: no auction runs, even if it is due. `isReserved`: the block has been charged for finding its price. */
+  run(work: MarketWork, { isTrading, isReserved }: Readonly<Record<"isTrading" | "isReserved", boolean>>): void {
     const step = this.#step;
     const { market, clearing, timeMs } = step;
     const { markets } = step.state;
@@ -43,7 +44,11 @@ export class MarketAuction {
     if (state !== MARKET_STATES.open || !isTrading || markets.getInteger(market, MARKET.auctionAtMs) > timeMs) return;
     // X82: all orders of a spot market lie within its band, so only the reference matters here.
     if (clearing === undefined) step.band.load(step.state, market, timeMs);
+    // X141: it is still due in the next block, which reserves its work.
+    if (!isReserved && auctionWorkOf(step.state, market) > Math.max(0, step.room.work)) return;
+    const workBefore = step.room.work;
     const price = findAuctionPrice(step);
+    if (isReserved) step.room.work = workBefore;
     // X132: an auction that runs out of room is still due in the next block.
     if (price === undefined) return;
     if (price !== 0 && !this.#tradeAt(price)) return;
@@ -97,7 +102,7 @@ export class MarketAuction {
     for (;;) {
       const [bid, ask] = [book.best(market, false), book.best(market, true)];
       if (bid < price || ask === 0 || ask > price) break;
-      if (!step.hasFreeTrades) this.#entered = 0;
+      if (!step.hasFreeTrades || step.room.work <= 0) this.#entered = 0;
       hasRoom = this.#entered > 0 || step.room.tradesLeft > 0;
       if (!hasRoom) break;
       const [buyer, seller] = [book.first(market, false, bid), book.first(market, true, ask)];
@@ -113,6 +118,7 @@ export class MarketAuction {
       lastSeller = seller;
       if (this.#entered > 0) {
         this.#entered--;
+        step.room.useWorkOfTrades(1);
         step.room.freeWeight -= step.weight - 1;
       } else step.room.useTrades(step.weight);
     }

@@ -2,6 +2,7 @@
  *  work grows with the orders that would trade, and not with the book. */
 
 import { GONE_REASONS } from "../../../types/markets/market_event.ts";
+import { orderWorkOf } from "./auction_work.ts";
 import { ORDER } from "./market_layout.ts";
 import { isWithin, type MarketStep } from "./market_step.ts";
 import { ORDER_FLAGS } from "./service.ts";
@@ -30,6 +31,7 @@ export function findAuctionPrice(step: MarketStep): number | undefined {
     buys.use(size);
     sales.use(size);
   }
+  step.room.work -= Math.ceil(orderWorkOf(step.state, step.market) * (buys.orders + sales.orders));
   if (buys.isCutShort || sales.isCutShort) return undefined;
   if (volume === 0) return 0;
   // Every price in `from` to `to` has that volume. The surplus is 0 between the best orders that are left, and grows towards each side.
@@ -74,6 +76,8 @@ class Walk {
   left = 0;
   /** It stands at the end because it had no room for a cancel. */
   isCutShort = false;
+  /** X141: those that it has passed. */
+  orders = 0;
   readonly #step: MarketStep;
   readonly #isSell: boolean;
   /** By subaccount, the lots of its orders so far, where a clearing or a listener needs them. */
@@ -90,7 +94,9 @@ class Walk {
 
   use(size: number): void {
     this.left -= size;
-    if (this.left === 0) this.#arriveAt(this.#after(this.#order));
+    if (this.left !== 0) return;
+    this.orders++;
+    this.#arriveAt(this.#after(this.#order));
   }
 
   #arriveAt(first: number): void {

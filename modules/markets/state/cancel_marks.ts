@@ -3,12 +3,12 @@
 
 import type { RecordStore } from "../../../ledger/tables/record_store.ts";
 import type { Undoable, UndoLog } from "../../../ledger/tables/undo_log.ts";
-import type { LegacyWork } from "../../../ledger/work/interface.ts";
+import type { BlockShare, LegacyWork } from "../../../ledger/work/interface.ts";
 import { GONE_REASONS } from "../../../types/markets/market_event.ts";
 import { CANCEL_SIDES, ORDER_OPTIONS } from "../../../types/markets/market_operation.ts";
 import { ALL_MARKETS } from "../../../types/markets/markets.ts";
 import type { Changes } from "../../../types/revisions.ts";
-import { type MarketLimits, ORDER_END_WORK } from "../limits.ts";
+import { LOOK_WORK, type MarketLimits, ORDER_END_WORK } from "../limits.ts";
 import { ORDER, STATUS, SUBACCOUNT } from "./market_layout.ts";
 import type { OrderStore } from "./order_store.ts";
 import { ORDER_FLAGS } from "./service.ts";
@@ -31,6 +31,7 @@ interface Parts {
   readonly orders: OrderStore;
   readonly limits: MarketLimits;
   readonly changes: Changes;
+  readonly budget: BlockShare;
 }
 
 export class CancelMarks implements Undoable {
@@ -75,8 +76,13 @@ export class CancelMarks implements Undoable {
 
   /** X132: ends the orders while the block has room for that, and otherwise marks them. */
   endOrMark(subaccount: number, scope: CancelScope, reason: number): void {
-    if (this.#endsLeft > 0) this.#endsLeft -= this.endOrders(subaccount, scope, reason);
+    if (this.#endsLeft > 0 && !this.#isOutOfWork) this.#endsLeft -= this.endOrders(subaccount, scope, reason);
     else if (this.#state.orders.lists.countOf(subaccount) > 0) this.#addMark(subaccount, scope);
+  }
+
+  /** X142: on the hub, later transactions make up for it instead (GW15). */
+  get #isOutOfWork(): boolean {
+    return this.work === undefined && this.#state.budget.left === 0;
   }
 
   /** X132: uses the block's room for so many orders that end at once. Returns false if it has less. */
@@ -102,7 +108,7 @@ export class CancelMarks implements Undoable {
     if (subaccounts.get(subaccount, SUBACCOUNT.markedSides) === 0) return true;
     const hasPenalty = this.#wasted.has(subaccount) || subaccounts.getInteger(subaccount, SUBACCOUNT.penaltyTillMs) > this.#nowMs;
     const looks = (this.#looks.get(subaccount) ?? 0) + orders.lists.countOf(subaccount);
-    if ((hasPenalty && this.#undo.isOpen) || looks > limits.looksMax) return false;
+    if ((hasPenalty && this.#undo.isOpen) || looks > limits.looksMax || this.#isOutOfWork) return false;
     this.#looks.set(subaccount, looks);
     if (this.#settledLeft <= 0 && !this.#payForSettling(subaccount)) return false;
     this.#undo.saveAction(this, 0, subaccount);
@@ -114,6 +120,7 @@ export class CancelMarks implements Undoable {
     const { lists } = this.#state.orders;
     const mark = this.#markOf(subaccount);
     let count = 0;
+    this.#state.budget.count(LOOK_WORK * lists.countOf(subaccount));
     for (let slot = lists.firstOf(subaccount); slot !== 0; slot = lists.next(slot)) if (this.isMeant(slot, mark)) count++;
     return count === 0 || this.work?.take(ORDER_END_WORK * count) === true;
   }
@@ -137,7 +144,9 @@ export class CancelMarks implements Undoable {
       next = orders.lists.next(slot);
       if (this.isMeant(slot, scope)) orders.end(slot, reason);
     }
-    return before - orders.lists.countOf(subaccount);
+    const ended = before - orders.lists.countOf(subaccount);
+    this.#state.budget.count(LOOK_WORK * before + ORDER_END_WORK * ended);
+    return ended;
   }
 
   /** Before a block: settles subaccounts by slot until they had `budget` orders. */

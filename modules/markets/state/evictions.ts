@@ -1,6 +1,7 @@
 /** Orders that the chain ends before a block, worst price first: those of a crowded table (X133), and of a market that is emptied (X132). */
 
 import { GONE_REASONS } from "../../../types/markets/market_event.ts";
+import { ORDER_END_WORK } from "../limits.ts";
 import { MARKET, ORDER, STATUS } from "./market_layout.ts";
 import type { MarketsState } from "./markets_state.ts";
 
@@ -12,7 +13,7 @@ interface Side {
 /** X133: evicts from one side after the other, the largest surplus first. Returns the number of evicted orders. */
 export function evictAcrossMarkets(state: MarketsState, tooMany: number): number {
   const { ordersMax, ordersCrowded, expiriesMax } = state.limits;
-  const wanted = Math.min(tooMany + Math.floor((ordersMax - ordersCrowded) / 8), expiriesMax);
+  const wanted = Math.min(tooMany + Math.floor((ordersMax - ordersCrowded) / 8), expiriesMax, endsOf(state));
   let ended = 0;
   for (const side of surplusesOf(state).sort((left, right) => right.surplus - left.surplus))
     ended += endWorst(state, side, { count: Math.min(side.surplus, wanted - ended), reason: GONE_REASONS.room });
@@ -32,6 +33,9 @@ export function emptyMarkets(state: MarketsState, budget: number): number {
   return ended;
 }
 
+/** X140: the orders that may end for one cause before the transactions, with half of the work that is left. */
+export const endsOf = ({ budget }: MarketsState): number => Math.ceil(budget.left / 2 / ORDER_END_WORK);
+
 /** By market, sellers first. */
 function surplusesOf(state: MarketsState): (Side & { readonly surplus: number })[] {
   const { markets, book, limits } = state;
@@ -47,7 +51,7 @@ function surplusesOf(state: MarketsState): (Side & { readonly surplus: number })
 
 /** Returns how many it has ended. The book still has the orders that have ended in this block. */
 function endWorst(
-  { book, orders }: MarketsState,
+  { book, orders, budget }: MarketsState,
   { market, isSell }: Side,
   { count, reason }: { readonly count: number; readonly reason: number },
 ): number {
@@ -57,5 +61,6 @@ function endWorst(
     orders.end(order, reason);
     ended++;
   }
+  budget.count(ORDER_END_WORK * ended);
   return ended;
 }

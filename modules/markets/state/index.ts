@@ -123,7 +123,9 @@ function start(
   { reader, declared, set }: { readonly reader: TransactionReader; readonly declared: DeclaredModules; readonly set: ShardSet },
 ): ModuleHooks {
   markets.clearings.declared = declared;
-  markets.marks.work = declared.workOf(api);
+  const work = declared.workOf(api);
+  markets.marks.work = work;
+  markets.budget = work.block;
   const executor = new MarketExecutor({ ledger, state: markets, reader, parameters: genesis.parameters });
   const block = new MarketBlock(markets);
   const hub = new Hub({ state: markets, block, set, reader });
@@ -133,6 +135,11 @@ function start(
   const shards = createShardsService({ state: markets, hub, sharding, declared, payForHoldings: executor.payForHoldings.bind(executor) });
   const executeAsVenue = createGovernorExecutor({ ledger, genesis, markets, declared });
   const hasShards = (): boolean => markets.shardCount > 1;
+  // X141: in every other block, so that neither auctions nor marks can keep the other waiting.
+  const isAheadOfHooks = (): boolean => block.context.height % 2 === 0;
+  const reserveAuctions = (): void => {
+    if (markets.changes.pricedWork) hub.work.reserveAuctions(ledger.meta.timeMs);
+  };
   return {
     service: createHubReader(own, sharding, { state: markets, hub }),
     router: () => (hasShards() ? hub : undefined),
@@ -146,6 +153,11 @@ function start(
       markets.holdings.listener = holdingListenerOf(markets, declared, context.timeMs);
       block.begin(context);
       if (hasShards()) hub.beginBlock();
+      if (isAheadOfHooks()) reserveAuctions();
+    },
+    reserveWork() {
+      if (!isAheadOfHooks()) reserveAuctions();
+      if (hasShards()) hub.work.reserveEnding();
     },
     setContext(context) {
       markets.listener = declared.calleeOf<FillListener>(LISTENER);

@@ -8,10 +8,12 @@ import { NodeList } from "../../../ledger/tables/hash_batch.ts";
 import { POOLED, RECORD_WORDS } from "../../../ledger/tables/record_layout.ts";
 import { BEFORE_WORDS, recordOffset } from "../../../ledger/tables/record_table.ts";
 import { GONE_REASONS } from "../../../types/markets/market_event.ts";
+import { ORDER_END_WORK } from "../limits.ts";
+import { auctionWorkOf, isOverdue } from "./auction_work.ts";
 import { WHOLE } from "./cancel_marks.ts";
 import { inOrderOfEntry } from "./entry_order.ts";
 import { EventLog } from "./event_log.ts";
-import { emptyMarkets, evictAcrossMarkets } from "./evictions.ts";
+import { emptyMarkets, endsOf, evictAcrossMarkets } from "./evictions.ts";
 import { checkMarkets } from "./market_checks.ts";
 import { MARKET, MIRRORED_WORDS, ORDER, STATUS, SUBACCOUNT } from "./market_layout.ts";
 import { MarketRunner } from "./market_runner.ts";
@@ -63,7 +65,7 @@ export class MarketBlock {
     marks.beginBlock(context.timeMs);
     let left = limits.expiriesMax - this.#makeRoom();
     if (this.#state.changes.boundedTrading) {
-      left = Math.min(left, limits.endsMax);
+      left = Math.min(left, limits.endsMax, endsOf(this.#state));
       left -= emptyMarkets(this.#state, left);
     }
     const isExpired = (slot: number): boolean =>
@@ -72,6 +74,7 @@ export class MarketBlock {
     for (let slot = this.#expiries.due(context.timeMs); slot !== 0 && left > 0; slot = this.#expiries.due(context.timeMs)) {
       if (!isExpired(slot)) continue;
       orders.end(slot, GONE_REASONS.time);
+      this.#state.budget.count(ORDER_END_WORK);
       left--;
     }
     const isCancelDue = (slot: number): boolean =>
@@ -108,6 +111,20 @@ export class MarketBlock {
       order = this.book.ahead(order);
     }
     return count;
+  }
+
+  /** X141: call it before `match`. `take` gets the work of all auctions that were due at `lastMs` already, and says whether they have it. */
+  reserveAuctions(lastMs: number, take: (work: number) => boolean): void {
+    const state = this.#state;
+    const { reserved } = this.#runner;
+    reserved.clear();
+    let work = 0;
+    for (let market = 1; market <= state.markets.count; market++) {
+      const own = isOverdue(state, market, lastMs) ? auctionWorkOf(state, market) : 0;
+      if (own > 0) reserved.add(market);
+      work += own;
+    }
+    if (work > 0 && !take(work)) reserved.clear();
   }
 
   /** Runs after the last transaction. */

@@ -5,10 +5,11 @@ import type { KernelState } from "../../../ledger/modules/kernel_state.ts";
 import type { TransactionReader } from "../../../ledger/transactions/transaction_reader.ts";
 import type { ChainParameters } from "../../../types/genesis.ts";
 import { MARKET_CODES } from "../../../types/markets/codes.ts";
-import { MARKET_OPERATION_KINDS as KINDS } from "../../../types/markets/market_operation.ts";
+import { MARKET_OPERATION_KINDS as KINDS, ORDER_OPTIONS } from "../../../types/markets/market_operation.ts";
 import { ALL_MARKETS } from "../../../types/markets/markets.ts";
 import { HUB } from "../../../types/shards/limits.ts";
 import { OPERATION_CODES } from "../../../types/transactions/result_codes.ts";
+import { SPOT_TRADE_WORK } from "../limits.ts";
 import { AccountExecutor } from "./account_executor.ts";
 import type { MarketBlockContext } from "./market_block.ts";
 import { FIELD, MARKET, MARKET_ASSET } from "./market_layout.ts";
@@ -169,6 +170,9 @@ export class MarketExecutor implements OperationHandler {
 
   #dispatch(kind: number, at: number): number {
     const { others } = this.#state;
+    // X140: a taker's first trade needs no room.
+    if (kind === KINDS.place && ((this.#words[at + FIELD.options] as number) & ORDER_OPTIONS.postOnly) === 0)
+      this.#state.budget.count(SPOT_TRADE_WORK);
     // The governor runs the venue's operations from a reader of its own.
     return others === undefined || kind >= KINDS.assetAdmit ? this.#executeHere(kind, at) : this.#route(others, kind, at);
   }

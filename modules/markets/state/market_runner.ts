@@ -16,6 +16,8 @@ import type { MarketsState } from "./markets_state.ts";
 import { MarketTrading, type MarketWork } from "./trading.ts";
 
 export class MarketRunner {
+  /** X141: the markets for whose auctions this block has reserved work. */
+  readonly reserved = new Set<number>();
   readonly #state: MarketsState;
   readonly #log: EventLog;
   readonly #step: MarketStep;
@@ -44,6 +46,16 @@ export class MarketRunner {
   }
 
   run(market: number, work: MarketWork): void {
+    const { limits, budget } = this.#state;
+    const { room } = this.#step;
+    room.beginMarket(limits, { work: budget.left, isContract: this.#state.isContract(market) });
+    const before = room.allWork;
+    this.#runChecked(market, work);
+    // X140: a step that is taken back has taken its time too.
+    budget.count(before - room.allWork);
+  }
+
+  #runChecked(market: number, work: MarketWork): void {
     const { version, undo, meta } = this.#state;
     if (version === 1) return this.#match(market, work);
     const arrived = [work.entering, work.sealed, work.open].map(({ items, count }) => items.slice(0, count));
@@ -109,7 +121,7 @@ export class MarketRunner {
       state.markets.setInteger(market, MARKET.auctionAtMs, step.timeMs);
       this.#log.market(market, state.markets.table);
     }
-    if (isInAuction(state, market)) this.#auction.run(work, { isTrading });
+    if (isInAuction(state, market)) this.#auction.run(work, { isTrading, isReserved: this.reserved.has(market) });
     else this.#trading.run(work);
     step.finish();
     assert(isInAuction(state, market) || !step.isCrossed(), "MC3: no book is crossed");

@@ -69,13 +69,15 @@ export class MarketStep {
     this.height = height;
     this.timeMs = timeMs;
     this.#period = Math.floor(timeMs / FEE_PERIOD_MS);
-    this.room.beginBlock(this.state.limits, this.state.changes);
+    const { state } = this;
+    let hasContracts = false;
+    for (let market = 1; market <= state.markets.count && !hasContracts; market++) hasContracts = state.isContract(market);
+    this.room.beginBlock(state.limits, state.changes, { work: state.budget.left, hasContracts });
   }
 
   begin(market: number): void {
-    const { markets, assets, limits } = this.state;
+    const { markets, assets } = this.state;
     this.market = market;
-    this.room.marketTrades = limits.marketTradesMax;
     this.clearing = this.state.clearingOf(market);
     this.#lot = markets.getInteger(market, MARKET.lot);
     this.#tickValue = markets.getInteger(market, MARKET.tickValue);

@@ -9,6 +9,7 @@ import { RecordStore } from "../../../ledger/tables/record_store.ts";
 import { type RecordTable, recordOffset } from "../../../ledger/tables/record_table.ts";
 import type { TableSize } from "../../../ledger/tables/table_sizes.ts";
 import type { UndoLog } from "../../../ledger/tables/undo_log.ts";
+import { type BlockShare, UNBOUNDED_BLOCK } from "../../../ledger/work/interface.ts";
 import type { MarketHalt, MarketParameters } from "../../../types/markets/markets.ts";
 import { type Changes, changesOf } from "../../../types/revisions.ts";
 import { MARKET_DEPTHS, type MarketLimits } from "../limits.ts";
@@ -65,6 +66,8 @@ export class MarketsState {
   readonly agents: RecordStore;
   readonly arrivals: Arrivals;
   readonly marks: CancelMarks;
+  /** X140: the block's work, or a shard's part of it. */
+  budget: BlockShare = UNBOUNDED_BLOCK;
   readonly quoteNumbers: QuoteNumbers;
   /** X47: the markets that the last block halted. It is for the node's log, and no part of the state. */
   readonly halts: MarketHalt[] = [];

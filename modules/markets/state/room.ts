@@ -1,7 +1,10 @@
-/** X26, X74, X132: what matching may still do in a block, and in the market whose step is running. */
+/** X26, X74, X132, X140: what matching may still do in a block, and in the market whose step is running. */
 
 import type { Changes } from "../../../types/revisions.ts";
-import type { MarketLimits } from "../limits.ts";
+import { CONTRACT_TRADE_WORK, type MarketLimits, ORDER_END_WORK, SPOT_TRADE_WORK, WEIGHT_WORK } from "../limits.ts";
+
+/** X140: an order in a contract takes twice as long to end. */
+const CANCEL_WORK = 2 * ORDER_END_WORK;
 
 export class Room {
   trades = 0;
@@ -15,17 +18,39 @@ export class Room {
   marketTrades = 0;
   /** One for each order that has arrived in the market. They are used before the block's. */
   marketCancels = 0;
+  /** X140: what is left of the block's work for trades and auctions, and what a trade takes in this market. */
+  work = 0;
+  tradeWork = 0;
 
-  beginBlock(limits: MarketLimits, { boundedTrading }: Changes): void {
+  /** `work` is what the block has left. */
+  beginBlock(limits: MarketLimits, { boundedTrading }: Changes, { work, hasContracts }: { work: number; hasContracts: boolean }): void {
+    const share = (countMax: number, part: number, each: number): number => Math.min(countMax, Math.ceil((part * work) / each));
     this.trades = limits.tradesMax;
-    this.freeWeight = limits.tradesMax;
-    this.forcedTrades = limits.forcedTradesMax;
-    this.vainLooks = limits.vainLooksMax;
-    this.cancels = boundedTrading ? limits.endsMax : Number.POSITIVE_INFINITY;
+    this.freeWeight = hasContracts ? share(limits.tradesMax, 1 / 4, WEIGHT_WORK) : 0;
+    this.forcedTrades = hasContracts ? share(limits.forcedTradesMax, 1 / 4, CONTRACT_TRADE_WORK) : 0;
+    this.vainLooks = share(limits.vainLooksMax, 1, 1);
+    this.cancels = boundedTrading ? share(limits.endsMax, 1 / 8, CANCEL_WORK) : Number.POSITIVE_INFINITY;
+  }
+
+  /** `work` is what the block has left. */
+  beginMarket(limits: MarketLimits, { work, isContract }: { readonly work: number; readonly isContract: boolean }): void {
+    this.marketTrades = limits.marketTradesMax;
+    this.tradeWork = isContract ? CONTRACT_TRADE_WORK : SPOT_TRADE_WORK;
+    this.work = Math.min(work, 2 ** 48) - this.#kept;
+  }
+
+  /** X140: the block's work that this room stands for. A step has used the difference between its beginning and its end. */
+  get allWork(): number {
+    return this.work + this.#kept;
+  }
+
+  get #kept(): number {
+    const cancels = Number.isFinite(this.cancels) ? this.cancels : 0;
+    return CONTRACT_TRADE_WORK * this.forcedTrades + WEIGHT_WORK * this.freeWeight + CANCEL_WORK * cancels;
   }
 
   get tradesLeft(): number {
-    return Math.max(0, Math.min(this.trades, this.marketTrades));
+    return Math.max(0, Math.min(this.trades, this.marketTrades, Math.ceil(this.work / this.tradeWork)));
   }
 
   get cancelsLeft(): number {
@@ -35,6 +60,11 @@ export class Room {
   useTrades(count: number): void {
     this.trades -= count;
     this.marketTrades -= count;
+    this.useWorkOfTrades(count);
+  }
+
+  useWorkOfTrades(count: number): void {
+    this.work -= count * this.tradeWork;
   }
 
   /** Returns false if none is left. Otherwise it uses `count`, or all that are left. */

@@ -148,8 +148,8 @@ export const MUTANTS: readonly Mutant[] = [
     name: "unpaid-fuel-runs",
     rule: "MK37",
     file: "ledger/transactions/transaction_executor.ts",
-    find: "runtime.isPrepaid = this.#prepay();",
-    replace: "runtime.isPrepaid = this.#prepay() || true;",
+    find: "runtime.isPrepaid = this.#prepayment.charge(this.#fuel);",
+    replace: "runtime.isPrepaid = this.#prepayment.charge(this.#fuel) || true;",
     what: "A call runs although its sender could not pay for the fuel.",
   },
   {

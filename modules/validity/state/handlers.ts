@@ -26,6 +26,8 @@ export function handlersOf(context: Context) {
       claim: decoded(context, "claim", (input) => claim(context, input)),
     },
     withProof: ["settle"] as const,
+    // GW16: of a full proof.
+    proofWork: 350_000,
     // ZK8: by MK28 an operation with this hook stands alone.
     verify: { claim: () => true },
     queries: { status: () => ({ ...parameters, disputeMs: disputeTimeOf(tables.clock), rollups: rollupsOf(context) }) },

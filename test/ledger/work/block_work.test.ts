@@ -15,7 +15,7 @@ const PAY = transfer(BOB, 1n);
 const PLAIN = run("plain");
 const HEAVY = [...burn(8 * 16_000), gasSlot(16_000)];
 const times = (length, make) => Array.from({ length }, make);
-const fitting = (count, of) => times(of, (_, at) => (at < count ? "ok" : "workExceeded"));
+const fitting = (count, of, rest = "blockFull") => times(of, (_, at) => (at < count ? "ok" : rest));
 
 function watchedWorld(setting = {}) {
   const world = new WorkWorld({ ...setting, planned: [plannedModuleOf(statements, { watchDeposit: 0n })] });
@@ -66,14 +66,14 @@ t.test("GW10: a transaction that runs again has no reservation, and a large over
   meter.beginTransactions(BLOCK_WORK_MAX - 3 * 144);
   meter.beginTail(3 * 144);
   const leftAfterBegin = (work, isRepeat = false) => {
-    meter.begin(10, 10, isRepeat);
+    meter.begin(10, isRepeat);
     const { left } = meter;
     meter.add(work);
     meter.end();
     return left;
   };
   t.same([leftAfterBegin(144), leftAfterBegin(0, true), leftAfterBegin(288 + OVERDRAFT_MAX), leftAfterBegin(1)], [144, 0, 144, 144]);
-  meter.begin(1, 1);
+  meter.begin(1);
   t.ok(meter.isExceeded);
 });
 
@@ -101,5 +101,9 @@ t.test("GW2, GW10: a call that the block has no work for fails its caller, also 
   const hooks = ({ remote }) => ({ operations: { read: ({ count }) => (remote.call(callOf(count)) ? "ok" : "failed") } });
   const world = new WorkWorld({ hooks, costs: { hasCache: true }, flags: { actsForPeers: true } });
   const calling = (count) => world.transaction(run("read", { count }));
-  t.same(world.resultsOf([calling(500_000), ...times(3, () => calling(480_000))]), fitting(3, 4), "the first is the call's own fault");
+  t.same(
+    world.resultsOf([calling(500_000), ...times(3, () => calling(480_000))]),
+    fitting(3, 4, "workExceeded"),
+    "the first is the call's own fault",
+  );
 });

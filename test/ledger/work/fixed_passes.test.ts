@@ -34,11 +34,11 @@ t.test("GW9, L8: 1,024 pending transfers expire in a block, and the others in th
 t.test("GW4, GW10: the recorded movements of fees take from the block's work", async (t) => {
   for (const [isWatched, result] of [
     [false, "ok"],
-    [true, "workExceeded"],
+    [true, "blockFull"],
   ]) {
     const world = new WorkWorld({ planned: [plannedModuleOf(statements, { watchDeposit: 0n })] });
     if (isWatched) world.resultOf(call(statements, "watch", { asset: FEE_ASSET }));
-    // They leave about 1,000 work, and the fees of a watched sender take 20 each.
+    // They leave about 1,000 work, and the fees of a watched sender take 40 each.
     const small = times(100, () => world.transaction([gasSlot(1)]));
     const large = [60_000, 60_000, 42_830].map((gas) => world.transaction([...burn(0), gasSlot(gas)], BOB));
     t.equal(world.resultsOf([...small, ...large]).at(-1), result);
@@ -66,6 +66,6 @@ t.test("E13, GW10: a member's request does not run in a block that has no work l
     return chain.ledger.parse(buildTransaction({ payload, sign: () => new Uint8Array(64) })).transaction;
   });
   const request = () => chain.request(1, { type: "address", address: "/ip4/127.0.0.1/tcp/1" });
-  t.same([chain.block([...heavy, request()]), chain.member(1).address], [["ok", "ok", "ok", "workExceeded"], ""]);
+  t.same([chain.block([...heavy, request()]), chain.member(1).address], [["ok", "ok", "ok", "blockFull"], ""]);
   t.same(chain.block([request()]), ["ok"]);
 });

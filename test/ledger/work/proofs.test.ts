@@ -26,13 +26,14 @@ const even = defineModule(DECLARATION);
 const prove = (version: number, number: number) => call(even, "prove", { version, number });
 const bump = (name: string) => call(even, "bump", { name });
 
-const stateOf = (api) =>
+const stateOf = (api, proofWork) =>
   implement(api, (context) => {
     const { counts } = context.tables;
     const countOf = (name) => counts.get({ name })?.count ?? 0;
     const add = (name) => counts.put({ name }, { count: countOf(name) + 1 }) ?? "ok";
     return {
       withProof: ["prove"],
+      proofWork,
       operations: {
         bump: decoded(context, "bump", ({ name }) => add(name)),
         prove: decoded(context, "prove", ({ version, number }) => {
@@ -46,7 +47,7 @@ const stateOf = (api) =>
 const isEven = (job: Uint8Array) => job[0] % 2 === 0;
 
 /** Like a node's verifier, it has 256 jobs in flight and remembers 1,024 verdicts. A twin without one must reach the same roots. */
-function openNode({ isPriced = true, api = even } = {}) {
+function openNode({ isPriced = true, api = even, proofWork = 0 } = {}) {
   const [verdicts, inFlight, done] = [new Map(), new Map(), { jobs: 0, blocked: 0 }];
   function poll(_: string, job: Uint8Array) {
     if (!verdicts.has(job.join()) && inFlight.size < 256) inFlight.set(job.join(), job);
@@ -55,8 +56,8 @@ function openNode({ isPriced = true, api = even } = {}) {
   const proofVerifiers = { poll, wait: (_: string, job: Uint8Array) => ++done.blocked > 0 && isEven(job) };
   const plan = genesisPlanOf(...(isPriced ? [REVISION] : []), plannedModuleOf(api));
   const balances = [ALICE, BOB].map((account) => ({ account, asset: FEE_ASSET, amount: 10n ** 12n }));
-  const world = new ModuleWorld({ states: [stateOf(api)], genesis: { plan, balances }, ledger: { proofVerifiers } });
-  const twin = world.fresh([{ ...stateOf(api), verifyProof: isEven }]);
+  const world = new ModuleWorld({ states: [stateOf(api, proofWork)], genesis: { plan, balances }, ledger: { proofVerifiers } });
+  const twin = world.fresh([{ ...stateOf(api, proofWork), verifyProof: isEven }]);
   function sign(operations, { sender = ALICE, nonce = world.nextNonce(sender) } = {}) {
     const payload = { chainId: world.chainId, sender, nonce, expiryHeight: 100_000, feeMax: 10n ** 7n, operations };
     return world.ledger.parse(buildTransaction({ payload, sign: () => new Uint8Array(64) })).transaction;
@@ -122,9 +123,16 @@ t.test("GW8, GW10: the block is charged for its listed jobs first, and once", as
   const heavy = () => sign([...bump("salt"), gasSlot(40_000)], { sender: BOB });
   t.same(tally(run(times(126, (at) => sign(prove(0, 2 * at + 1))))), { odd: 126 }, "a full block of them fits");
   const unlisted = run(times(130, (at) => sign(prove(0, 2 * at + 1))));
-  t.same(tally(unlisted), { odd: 128, workExceeded: 2 }, "the list leaves the sealed lane its part");
+  t.same(tally(unlisted), { odd: 128, blockFull: 2 }, "the list leaves the sealed lane its part");
   const proofs = times(100, (at) => sign(prove(0, 2 * at + 1)));
-  t.same(run([heavy(), heavy(), ...proofs]).slice(0, 2), ["ok", "workExceeded"]);
+  t.same(run([heavy(), heavy(), ...proofs]).slice(0, 2), ["ok", "blockFull"]);
+});
+
+t.test("GW16: a proof that takes longer than its gas buys is charged in full, and one without room is not verified", async (t) => {
+  const { sign, run, counts } = openNode({ proofWork: 350_000 });
+  const stale = times(3, () => sign(prove(7, 1)));
+  t.same(tally(run([...stale, ...times(4, (at) => sign(prove(0, 2 * at + 1)))])), { stale: 3, odd: 2, blockFull: 2 });
+  t.match(counts(), { jobs: 2, charged: 2 });
 });
 
 t.test("GW8: an operation with a proof declares 1,024 gas, or its module does not start at revision 1", async (t) => {

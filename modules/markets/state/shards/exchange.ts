@@ -15,6 +15,7 @@ import { type Counts, type Credit, FAILURE, type Handover, type Matched, type Ro
 import { addFree, adoptMarket, assetTermsOf, releaseMarket, type Side } from "./moving.ts";
 import type { ShardQueues } from "./queues.ts";
 import type { ShardLink, ShardSet } from "./shard_set.ts";
+import type { ShardWork } from "./shard_work.ts";
 
 export const MOVER = "mover";
 
@@ -36,13 +37,21 @@ export class Exchange {
   readonly #state: MarketsState;
   readonly #set: ShardSet;
   readonly #queues: ShardQueues;
+  readonly #work: ShardWork;
 
-  constructor(parts: { readonly state: MarketsState; readonly block: MarketBlock; readonly set: ShardSet; readonly queues: ShardQueues }) {
+  constructor(parts: {
+    readonly state: MarketsState;
+    readonly block: MarketBlock;
+    readonly set: ShardSet;
+    readonly queues: ShardQueues;
+    readonly work: ShardWork;
+  }) {
     const { state, block } = parts;
     this.#side = { state, block, slotOf: (slot) => slot, hubSlotOf: (slot) => slot };
     this.#state = state;
     this.#set = parts.set;
     this.#queues = parts.queues;
+    this.#work = parts.work;
   }
 
   /** Takes the place of `MarketBlock.finish`. All queues have been posted. */
@@ -85,8 +94,12 @@ export class Exchange {
     const { revision } = this.#state;
     // SH9: every shard goes on from the chain's highest place, so a higher place is never from an earlier block.
     const place = readInteger(meta.words, MARKETS_META.place);
-    for (const link of links)
-      link.post("match", { height, timeMs, revision, place, members: this.#membersOf(link), closed: closed[link.shard - 1] as number[] });
+    const common = { height, timeMs, revision, place, work: this.#work.ending, lastMs: this.#work.lastMs };
+    const matching = this.#work.reserveMatching();
+    for (const link of links) {
+      const own = { matchingWork: matching[link.shard] as number, closed: closed[link.shard - 1] as number[] };
+      link.post("match", { ...common, ...own, members: this.#membersOf(link) });
+    }
   }
 
   /** Ascending, and by what has really changed: a dry run leaves records dirty on some nodes only. */
@@ -107,6 +120,7 @@ export class Exchange {
   #merge({ shard }: ShardLink, matched: Matched): Matched {
     const { markets, meta, halts } = this.#state;
     this.events.push(matched.events);
+    this.#work.settle(matched.workLeft);
     const words = wordsOf(matched.failures);
     for (let at = 0; at < words.length; at += FAILURE.words) {
       const run = words[at + FAILURE.run] as number;

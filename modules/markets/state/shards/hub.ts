@@ -11,6 +11,7 @@ import { LONG_KINDS, SLOT } from "../../../../types/modules/long_operation.ts";
 import { HUB, SHARDS_MAX } from "../../../../types/shards/limits.ts";
 import type { ShardLoad } from "../../../../types/shards/port.ts";
 import { shards } from "../../../../types/shards/shards.ts";
+import { ENTRY_WORK } from "../../limits.ts";
 import type { MarketBlock } from "../market_block.ts";
 import { FIELD, MARKET, MIRRORED_WORDS } from "../market_layout.ts";
 import type { MarketsState, OtherShards } from "../markets_state.ts";
@@ -19,6 +20,7 @@ import { bytesOf, type Credit, ENTRY_KINDS, type Rows } from "./messages.ts";
 import { addFree } from "./moving.ts";
 import { ShardQueues } from "./queues.ts";
 import type { ShardLink, ShardSet } from "./shard_set.ts";
+import { ShardWork } from "./shard_work.ts";
 
 /** SH3: a shard gets its queue in pieces of at least so many entries, and runs them while the hub goes on. No result depends on it. */
 const PIECE_ENTRIES = 256;
@@ -35,6 +37,7 @@ export class Hub implements Router, OtherShards {
   readonly set: ShardSet;
   readonly queues: ShardQueues;
   readonly exchange: Exchange;
+  readonly work: ShardWork;
   lastLoad: ShardLoad = { shards: [], markets: [] };
   readonly #state: MarketsState;
   readonly #block: MarketBlock;
@@ -52,7 +55,8 @@ export class Hub implements Router, OtherShards {
   }) {
     this.set = parts.set;
     this.queues = new ShardQueues(parts.state);
-    this.exchange = new Exchange({ ...parts, queues: this.queues });
+    this.work = new ShardWork(parts.state, parts.block);
+    this.exchange = new Exchange({ ...parts, queues: this.queues, work: this.work });
     this.#state = parts.state;
     this.#block = parts.block;
     this.#reader = parts.reader;
@@ -99,8 +103,11 @@ export class Hub implements Router, OtherShards {
 
   cancelEverywhere(subaccount: number, at: number): void {
     const funded = this.queues.fundedOf(subaccount);
-    for (let shard = 1; funded >>> shard !== 0; shard++)
-      if (((funded >>> shard) & 1) === 1) this.#appendSlot(shard, this.queues.append(shard, subaccount, CANNOT_FAIL), at);
+    for (let shard = 1; funded >>> shard !== 0; shard++) {
+      if (((funded >>> shard) & 1) === 0) continue;
+      this.#appendSlot(shard, this.queues.append(shard, subaccount, CANNOT_FAIL), at);
+      this.#state.budget.count(ENTRY_WORK + 1);
+    }
   }
 
   noteMarket(market: number): void {
@@ -172,7 +179,14 @@ export class Hub implements Router, OtherShards {
   #post(link: ShardLink): void {
     const { height, timeMs } = this.#block.context;
     const [members, entries] = [this.queues.members[link.shard] as Rows, this.queues.entries[link.shard] as Rows];
-    link.post("run", { height, timeMs, revision: this.#state.revision, members: members.take(), entries: entries.take() });
+    link.post("run", {
+      height,
+      timeMs,
+      revision: this.#state.revision,
+      work: this.work.ending,
+      members: members.take(),
+      entries: entries.take(),
+    });
   }
 
   /** 0: the operation is no order or cancel in one market that exists. */

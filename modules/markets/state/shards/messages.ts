@@ -37,6 +37,8 @@ export interface Queue {
   readonly timeMs: number;
   /** RV2. */
   readonly revision: number;
+  /** X142: for ending orders. It is equal in all requests of a block, and is given once. */
+  readonly work: number;
   /** MEMBER rows, which apply before the entries. */
   readonly members: Uint8Array;
   readonly entries: Uint8Array;
@@ -59,6 +61,16 @@ export interface Matched extends Counts {
   readonly halts: readonly MarketHalt[];
   /** The next time priority. */
   readonly place: number;
+  /** X142: below 0 if it has used more than it was given. */
+  readonly workLeft: number;
+}
+
+export interface LastQueue extends Omit<Queue, "entries"> {
+  readonly closed: readonly number[];
+  readonly place: number;
+  /** X141, X142: the time of the block before, and more work. */
+  readonly lastMs: number;
+  readonly matchingWork: number;
 }
 
 /** X27: the volumes of an owner's holding in the quote asset. */
@@ -102,7 +114,7 @@ export type ReadName = "book" | "conditions" | "openOrders" | "subaccount";
 export interface ShardCalls {
   run(queue: Queue): undefined;
   /** `members` are the subaccounts whose terms the block has changed, and `place` is the chain's next time priority. */
-  match(last: Omit<Queue, "entries"> & { readonly closed: readonly number[]; readonly place: number }): Matched;
+  match(last: LastQueue): Matched;
   release(request: { readonly market: number }): Handover & { readonly events: Uint8Array; readonly emptied: readonly number[] };
   adopt(request: Handover & { readonly members: Uint8Array }): { readonly events: Uint8Array; readonly ended: number };
   close(exchange: {

@@ -8,6 +8,7 @@ import { MARKET_CODES as CODES } from "../../../../types/markets/codes.ts";
 import { EVENT, GONE_REASONS, MARKET_EVENT_TYPES } from "../../../../types/markets/market_event.ts";
 import { MARKET_OPERATION_KINDS as KINDS } from "../../../../types/markets/market_operation.ts";
 import { OPERATION_CODES } from "../../../../types/transactions/result_codes.ts";
+import { ENTRY_WORK } from "../../limits.ts";
 import { WHOLE } from "../cancel_marks.ts";
 import { MarketBlock } from "../market_block.ts";
 import { FIELD, MARKET, MARKETS_META, MIRRORED_WORDS, STATUS, SUBACCOUNT } from "../market_layout.ts";
@@ -28,6 +29,7 @@ import {
   wordsOf,
 } from "./messages.ts";
 import { addFree, adoptMarket, hasMoney, learnAssets, releaseMarket, type Side } from "./moving.ts";
+import { ShardBudget } from "./shard_work.ts";
 
 const { ok } = OPERATION_CODES;
 
@@ -44,11 +46,13 @@ export class ShardBooks implements Side, Pick<ShardCalls, "run" | "match" | "rel
   readonly #failures = new Rows(FAILURE.words);
   #credits: (Credit & { readonly source: number })[] = [];
   #isInBlock = false;
+  readonly #budget = new ShardBudget();
 
   /** `state` is complete: it is new, or was loaded. */
   constructor(state: MarketsState, shard: number) {
     const { subaccounts, undo } = state;
     this.state = state;
+    state.budget = this.#budget;
     this.block = new MarketBlock(state);
     this.#shard = shard;
     this.#orders = new OrderExecutor({ state, undo, reader: this.#reader, party: this.#party });
@@ -72,12 +76,13 @@ export class ShardBooks implements Side, Pick<ShardCalls, "run" | "match" | "rel
     for (let at = 0; at < entries.length; ) {
       const run = entries[at + ENTRY.run] as number;
       const count = Math.max(1, (run >>> 16) - (run & 0xffff));
+      this.#budget.release(ENTRY_WORK * count);
       this.#runChain(entries, at, count);
       at += count * ENTRY.words;
     }
   }
 
-  match({ members, closed, place, ...context }: Parameters<ShardCalls["match"]>[0]): ReturnType<ShardCalls["match"]> {
+  match({ members, closed, place, lastMs, matchingWork, ...context }: Parameters<ShardCalls["match"]>[0]): ReturnType<ShardCalls["match"]> {
     const { state, block } = this;
     const { subaccounts, meta, markets } = state;
     this.#begin(context);
@@ -88,6 +93,9 @@ export class ShardBooks implements Side, Pick<ShardCalls, "run" | "match" | "rel
       this.#slots.delete(onHub);
     }
     writeInteger(meta.words, MARKETS_META.place, place);
+    // What its entries have brought and not used is a part of their slots, which the block keeps.
+    this.#budget.balance = Math.min(this.#budget.balance, context.work) + matchingWork;
+    block.reserveAuctions(lastMs, (work) => this.#budget.take(work));
     block.match();
     const credits = this.#credits;
     this.#credits = [];
@@ -99,6 +107,7 @@ export class ShardBooks implements Side, Pick<ShardCalls, "run" | "match" | "rel
       emptied: this.#emptiedOf(credits.map(({ source }) => source)),
       markets: changed.map((market) => [market, ...MIRRORED_WORDS.map((word) => markets.get(market, word))]),
       halts: state.halts,
+      workLeft: Math.floor(this.#budget.balance),
       place: readInteger(meta.words, MARKETS_META.place),
       orders: state.orders.records.count,
       holdings: state.holdings.records.count,
@@ -127,9 +136,10 @@ export class ShardBooks implements Side, Pick<ShardCalls, "run" | "match" | "rel
     this.#isInBlock = false;
   }
 
-  #begin({ height, timeMs }: Pick<Queue, "height" | "timeMs">): void {
+  #begin({ height, timeMs, work }: Pick<Queue, "height" | "timeMs" | "work">): void {
     if (this.#isInBlock) return;
     this.#isInBlock = true;
+    this.#budget.balance = work;
     this.block.begin({ height, timeMs });
     this.#orders.beginBlock({ height, timeMs });
     this.#orders.forget();

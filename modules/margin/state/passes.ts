@@ -1,0 +1,40 @@
+/** X143: the work of the passes over many accounts, which the block is charged for (GW14). It follows from the tables and from the sets
+ *  of the watch list, which are equal on all nodes after `refresh`. */
+
+import { POSITION_WORK } from "../limits.ts";
+import type { Contract } from "./records.ts";
+import type { Store } from "./store.ts";
+import { valuationWorkOf } from "./valuation.ts";
+
+/** Valuing a position, and a unit of a portfolio's valuation (X131). */
+const VALUED_POSITION_WORK = 0.2;
+const SCANNED_WORK = 4;
+/** Ranking an account that is due, a position that may be settled, one that may be deleveraged, and a trigger. */
+const RANKED_WORK = 0.25;
+const HOLDER_WORK = 0.25;
+const RANKED_HOLDER_WORK = 1;
+const TRIGGER_WORK = 0.25;
+
+/** Of valuing all accounts once. */
+export function valuingWorkOf({ context: { tables }, watch, accounts }: Store): number {
+  watch.refresh();
+  let units = 0;
+  for (const account of Array.from(watch.scanned.slots(), (slot) => accounts[slot])) units += account ? valuationWorkOf(account) : 0;
+  return VALUED_POSITION_WORK * tables.positions.count + SCANNED_WORK * units;
+}
+
+export const holdersWorkOf = ({ holders }: Contract): number => HOLDER_WORK * holders.size;
+
+/** Returns false if the block has no work for choosing and cutting up to `cutsMax` positions. The cuts are charged when they are made. */
+export function takeDeleveraging({ context: { work } }: Store, contract: Contract, cutsMax: number): boolean {
+  const cutting = POSITION_WORK * Math.min(cutsMax, contract.holders.size);
+  if (!work.block.take(RANKED_HOLDER_WORK * contract.holders.size + cutting)) return false;
+  work.block.release(cutting);
+  return true;
+}
+
+/** Of what every block ranks: the accounts below maintenance margin (X43), and the triggers (X70). */
+export function rankingWorkOf({ context: { tables }, watch }: Store): number {
+  watch.refresh();
+  return RANKED_WORK * watch.unsafe.size + TRIGGER_WORK * tables.triggers.count;
+}

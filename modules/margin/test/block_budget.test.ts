@@ -1,0 +1,98 @@
+/** X140 to X143: matching, auctions, shards and marks in blocks whose work another module has nearly used up. A twin that starts from a
+ *  snapshot must reach the same roots. */
+
+import t from "tap";
+import { implement } from "../../../ledger/modules/interface.ts";
+import { BLOCK_TOTAL_WORK, CLOSING_WORK_MIN, gasSlot } from "../../../types/fees/work.ts";
+import { defineModule } from "../../../types/modules/declaration.ts";
+import { shards } from "../../../types/shards/shards.ts";
+import { state as shardsState } from "../../shards/state/index.ts";
+import { BTC, COIN, ETH, idOf, MarginWorld, type Outcome, order, type Plan, START_PRICE, slotsOf, USD } from "../sim/world.ts";
+
+const times = <T>(length: number, make: (at: number) => T): T[] => Array.from({ length }, (_, at) => make(at));
+const fillsOf = ({ marketEvents }: Outcome): number => marketEvents.filter(({ type }) => type === "fill").length;
+const greedy = defineModule({ id: 200, name: "greedy", version: 1, operations: { idle: {} } });
+
+/** While `use.isOn`, the last hook leaves only the least work. */
+function openWorld(later = []) {
+  const use = { isOn: false };
+  const state = implement(greedy, ({ work }) => ({
+    operations: { idle: () => "ok" },
+    beginBlock: () => (use.isOn ? work.block.count(work.block.left) : undefined),
+  }));
+  const world = new MarginWorld({ revision: 1, terms: { capUnits: 2 ** 29 }, later: [...later, { state, parameters: {} }] });
+  return { world, use, total: () => world.ledger.query("work").total };
+}
+
+/** Alice offers 20 lots in each of so many thousand orders. */
+function fillBook(world: MarginWorld, market: number, thousands: number): void {
+  for (let subaccount = 0; subaccount < thousands; subaccount++) {
+    world.open("alice", 10_000, subaccount);
+    world.must(["alice", ...times(1_000, () => order("sell", 20, START_PRICE, { market, subaccount, mode: "postOnly" }))]);
+  }
+  world.open("bob", 10 ** 6);
+}
+
+t.test("X140: a taker trades as far as the block's work goes, and always once", async (t) => {
+  const { world, use, total } = openWorld();
+  fillBook(world, BTC, 8);
+  world.addTwin();
+  const sweep = (orders: number): Plan => ["bob", order("buy", 20 * orders, START_PRICE, { mode: "immediateOrCancel" })];
+  t.equal(fillsOf(world.must(sweep(3_000))), 3_000);
+  use.isOn = true;
+  const outcome = world.must(sweep(3_000), sweep(1));
+  // Three eighths of the 196,526 that the transactions leave, at 32 each, and the first trade of each taker.
+  t.equal(fillsOf(outcome), 2_304);
+  t.ok(total() <= BLOCK_TOTAL_WORK);
+});
+
+t.test("X141: an auction that does not fit waits, and a later block reserves its work", async (t) => {
+  const { world, use } = openWorld();
+  fillBook(world, BTC, 70);
+  world.must(["venue", { type: "marketSet", market: BTC, state: "open", batchMs: 100 }]);
+  use.isOn = true;
+  const burning: Plan = ["carol", [gasSlot(8_000)]];
+  t.equal(fillsOf(world.run([["bob", order("buy", 20, START_PRICE)], burning], 200)), 0);
+  world.addTwin();
+  t.equal(fillsOf(world.must(burning)) + fillsOf(world.must(burning)), 1);
+});
+
+t.test("X142: shards share the block's work", async (t) => {
+  const parameters = { count: 4, planner: idOf("venue"), noticeMs: 1, gapMs: 1 };
+  const { world, use, total } = openWorld([{ state: shardsState, parameters }]);
+  const markets = [1, 2, 3].map((shard) => ETH + shard);
+  const fund = (name: string, subaccount: number, asset: number): Plan => [
+    name,
+    { type: "subaccountOpen", subaccount },
+    { type: "deposit", subaccount, asset, grains: 3 * 10 ** 12 },
+    ...[1, 2, 3].map((to) => slotsOf(shards, "transfer", { subaccount, toSubaccount: subaccount, from: 0, to, asset, grains: 10 ** 12 })),
+  ];
+  world.must(fund("bob", 0, USD), ...times(7, (subaccount) => fund("alice", subaccount, COIN)));
+  for (const market of markets) {
+    world.must(["venue", { type: "marketOpen", market, base: COIN, quote: USD, lot: 10_000, tickValue: 100 }]);
+    world.must(["venue", slotsOf(shards, "move", { market, to: market - ETH })]);
+    world.run([], 2);
+    const sales = (subaccount: number) => times(1_000, () => order("sell", 20, START_PRICE, { market, subaccount, mode: "postOnly" }));
+    world.must(...times(7, (subaccount): Plan => ["alice", ...sales(subaccount)]));
+  }
+  world.addTwin();
+  const sweep = (): Plan => ["bob", ...markets.map((market) => order("buy", 70_000, START_PRICE, { market, mode: "immediateOrCancel" }))];
+  t.equal(fillsOf(world.must(sweep())), 10_500);
+  use.isOn = true;
+  const fills = fillsOf(world.must(sweep()));
+  t.ok(fills > 3_000 && 12 * fills < CLOSING_WORK_MIN, `${fills} trades`);
+  t.ok(total() <= BLOCK_TOTAL_WORK);
+});
+
+t.test("X143: marks wait in a block whose signatures leave no work for valuing the accounts", async (t) => {
+  const { world } = openWorld();
+  world.open("alice", 1_000).open("bob", 1_000).trade("alice", "bob", 100);
+  world.report({ [BTC]: START_PRICE + 10 });
+  world.addTwin();
+  // No voter would accept so many signatures. They stand for a full block on a chain with a million accounts.
+  const idle = times(25_000, (): Plan => ["carol", [gasSlot(1)]]);
+  world.run(idle, 1_000);
+  t.match(world.contract(), { mark: START_PRICE, status: "stale" });
+  world.run();
+  t.match(world.contract(), { mark: START_PRICE + 10, status: "live" });
+});

@@ -1,0 +1,103 @@
+/** The one budget of a block, with a module whose hook takes a pass of any length. */
+
+import fc from "fast-check";
+import t from "tap";
+import { createGasBudget, leavesWorkForPasses } from "../../../engine/replica/offer_flow.ts";
+import {
+  BLOCK_TOTAL_WORK,
+  BLOCK_WORK_MAX,
+  CLOSING_WORK_MIN,
+  gasSlot,
+  OVERDRAFT_MAX,
+  TRANSACTIONS_WORK_MIN,
+} from "../../../types/fees/work.ts";
+import { ALICE, BOB, transfer } from "../ledger_world.ts";
+import { burn, feeOf, run, WorkWorld } from "./work_world.ts";
+
+const PAY = [transfer(BOB, 1n)];
+const heavy = (gas: number) => [...burn(8 * gas), gasSlot(gas)];
+const times = (length, make) => Array.from({ length }, make);
+const tally = (codes) => Object.fromEntries([...Map.groupBy(codes, String)].map(([code, all]) => [code, all.length]));
+
+/** `pass.work` is taken before each block's transactions. `pass.closing` is what is left after them. */
+function openWorld() {
+  const pass = { work: 0, hasRun: false, closing: 0 };
+  const hooks = ({ work }) => ({
+    beginBlock() {
+      pass.hasRun = work.block.take(pass.work);
+    },
+    endBlock() {
+      pass.closing = work.block.left;
+    },
+  });
+  return { world: new WorkWorld({ hooks }), pass };
+}
+
+t.test("GW13: a pass leaves less for the transactions, and the first ones always run", async (t) => {
+  const { world, pass } = openWorld();
+  const block = () => world.resultsOf([world.transaction(PAY), ...times(8, () => world.transaction(heavy(16_000)))]);
+  t.same(tally(block()), { ok: 9 });
+  pass.work = 1_000_000;
+  t.same(tally(block()), { ok: 6, blockFull: 3 });
+  pass.work = 1_630_000;
+  t.same(block(), ["ok", ...times(8, () => "blockFull")]);
+});
+
+t.test("GW13: whatever the pass and the leader's choice, a block keeps its bound and leaves work for matching", async (t) => {
+  const { world, pass } = openWorld();
+  const gases = (gasMax, maxLength) => fc.array(fc.integer({ min: 1, max: gasMax }), { maxLength, size: "max" });
+  const blocks = fc.record({ work: fc.nat(1_100_000), lane: gases(1_000, 400), tail: gases(30_000, 12), fuel: gases(300_000, 4) });
+  const seen = new Set();
+  const property = fc.property(blocks, ({ work, lane, tail, fuel }) => {
+    pass.work = work;
+    const sealed = lane.map((gas) => world.sealed(10 ** 6, heavy(Math.min(gas, 300))));
+    const fuelled = fuel.map((gas) => world.transaction(run("fuel", { gas, work: 4 * gas })));
+    const before = world.done.work;
+    for (const result of world.resultsOf([...sealed, ...fuelled, ...tail.map((gas) => world.transaction(heavy(gas)))])) seen.add(result);
+    const done = 1_088 * lane.length + (pass.hasRun ? work : 0) + world.done.work - before;
+    return (
+      done <= world.work.total &&
+      world.work.total <= BLOCK_TOTAL_WORK - CLOSING_WORK_MIN + OVERDRAFT_MAX &&
+      pass.closing >= CLOSING_WORK_MIN
+    );
+  });
+  t.doesNotThrow(() => fc.assert(property, { seed: 49, numRuns: 25 }));
+  t.ok(seen.has("ok") && seen.has("blockFull"));
+});
+
+t.test("GW14, GW17: a pass waits in an overfull block, and runs in the next one of an honest leader", async (t) => {
+  const { world, pass } = openWorld();
+  const payments = () => times(1_200, () => world.transaction(PAY));
+  const leaderWork = () => world.ledger.query("leaderWork");
+  t.equal(leaderWork(), BLOCK_WORK_MAX);
+  pass.work = 1_650_000;
+  t.same([tally(world.resultsOf(payments())), pass.hasRun, leaderWork()], [{ ok: 1_200 }, false, TRANSACTIONS_WORK_MIN]);
+  const offered = payments();
+  const chosen = offered.filter(createGasBudget(world.ledger.query("gasCounter"), 1, leaderWork()));
+  t.same(
+    [offered, chosen].map((tail) => leavesWorkForPasses({ application: world.ledger }, tail)),
+    [false, true],
+    "a builder's tail",
+  );
+  t.same([tally(world.resultsOf(chosen)), pass.hasRun], [{ ok: 474 }, true]);
+  pass.work = 0;
+  for (let block = 0; block < 13; block++) world.execute([]);
+  t.equal(leaderWork(), BLOCK_WORK_MAX);
+});
+
+t.test("GW15: a transaction that the block has no work for pays nothing, and can never run later", async (t) => {
+  const { world, pass } = openWorld();
+  const open = () => world.transaction(heavy(16_000));
+  const sealed = () => world.sealed(10 ** 6, heavy(16_000));
+  const fuelled = () => world.transaction(run("fuel", { gas: 20_000, work: 0 }));
+  for (const make of [open, sealed, fuelled]) {
+    pass.work = 1_635_000;
+    const transaction = make();
+    t.same(world.charge(transaction), ["blockFull", 0], make.name);
+    t.notOk(world.ledger.query("isNonceFree", ALICE, transaction.nonce));
+    pass.work = 0;
+    t.same(world.charge(transaction), ["nonceReplayed", 0]);
+    t.equal(world.charge(make())[0], "ok");
+  }
+  t.same(world.charge(world.transaction(burn(1_000))), ["workExceeded", feeOf(2)], "too little gas is its own fault");
+});
