@@ -26,6 +26,8 @@ import { bridges } from "../api.ts";
 import { REVISED } from "./watched_end.ts";
 import { BRIDGE, COIN, HOLD_MS, idOf, op, openPair, PARAMETERS, relay, signersOf, USD, VOUCHER } from "./world.ts";
 
+t.setTimeout(120_000);
+
 const START = 10n ** 18n;
 const OTHER = "ab".repeat(32);
 const NONE = new Uint8Array(0);

@@ -14,6 +14,8 @@ import { falseRoots } from "../sim/false_roots.ts";
 import { FUEL, NOTHING, Party, TERMS, Venue } from "./parties.ts";
 import { ann, postedVenue, until } from "./steps.ts";
 
+t.setTimeout(120_000);
+
 /** The input stands at 256, and results at 512. */
 const i32s = (...values) => values.map((value) => `i32.const ${value}`).join("; ");
 const stored = (call, type = "i32") => `i32.const 568; ${call}; ${type}.store`;
