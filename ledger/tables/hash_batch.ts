@@ -17,7 +17,7 @@ export interface NodeHeap {
 
 /** A list of heap nodes by number; grows as needed and is reused. */
 export class NodeList {
-  items = new Uint32Array(64);
+  items = new Uint32Array(16);
   count = 0;
 
   push(item: number): void {

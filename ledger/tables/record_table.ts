@@ -354,7 +354,9 @@ function emptyHeap(depth: number, subtreeDepth: number): NodeHeap {
   const nodes = new Uint32Array(2 ** (depth + 1) * NODE_WORDS);
   for (let level = 0; level <= depth; level++) {
     const zero = new Uint32Array((ZERO_ROOTS[subtreeDepth + depth - level] as Uint8Array).slice().buffer);
-    for (let node = 2 ** level; node < 2 ** (level + 1); node++) nodes.set(zero, node * NODE_WORDS);
+    const first = 2 ** level * NODE_WORDS;
+    nodes.set(zero, first);
+    for (let filled = NODE_WORDS; filled < first; filled *= 2) nodes.copyWithin(first + filled, first, first + filled);
   }
   return { nodes, flags: new Uint8Array(2 ** (depth + 1)) };
 }
