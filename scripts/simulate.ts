@@ -45,6 +45,11 @@ async function main(args: readonly string[]): Promise<number> {
     process.stdout.write(`${SIMULATE_USAGE}\n`);
     return EXIT_CODES.ok;
   }
+  const { profit } = parsed.options;
+  if (profit !== undefined) {
+    const { tradingTarget } = await import("../modules/margin/sim/profit/target.ts");
+    return (await import("../simulator/profit/command.ts")).runProfit({ ...parsed.options, profit }, tradingTarget);
+  }
   const options = { ...parsed.options, ...(await loadChoice(MODULES, parsed.options)) };
   const say = (text: string): boolean => (options.json ? process.stderr : process.stdout).write(`${text}\n`);
   for (const file of [options.reportFile, options.junitFile]) if (file !== undefined) writeOrFail(file, "");

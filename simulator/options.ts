@@ -6,6 +6,7 @@ import { helpOf, integerOf, readOptions } from "../node/command/options.ts";
 import { LATEST_REVISION } from "../types/revisions.ts";
 import type { SignatureTier } from "./cluster/world.ts";
 import { MODULE_OPTIONS, type ModuleOptions, moduleOptionsOf } from "./modules/choice_options.ts";
+import { PROFIT_OPTIONS, type ProfitOptions, profitOptionsOf } from "./profit/options.ts";
 import { SPEED_OPTIONS, type SpeedOptions, speedOptionsOf } from "./speed/options.ts";
 
 export interface SimulateOptions extends ModuleOptions {
@@ -26,6 +27,8 @@ export interface SimulateOptions extends ModuleOptions {
   readonly everyOperation: boolean;
   /** Set for `--costs`. */
   readonly costs: { readonly revision: number } | undefined;
+  /** Set for `--profit`. */
+  readonly profit: ProfitOptions | undefined;
   /** Set for `--search` and `--strategies`. */
   readonly speed: SpeedOptions | undefined;
   /** With "standard", a scenario keeps what it says itself. */
@@ -63,6 +66,7 @@ export const SIMULATE_OPTIONS = {
   finality: { type: "string", value: "standard|fast", about: "fast switches fast finality on in every seed or scenario (standard)" },
   ...MODULE_OPTIONS,
   ...SPEED_OPTIONS,
+  ...PROFIT_OPTIONS,
   bls: { type: "boolean", about: "use real signatures, encryption and codecs instead of fast test doubles" },
   shrink: { type: "boolean", about: "reduce a failure to a minimal scenario file" },
   minutes: { type: "string", value: "T", about: "run further seeds for this long, such as 30s or 2h; a plain number is minutes" },
@@ -82,6 +86,7 @@ export const SIMULATE_USAGE = helpOf(SIMULATE_OPTIONS, {
     "sealstone simulate --seed 7 --report run.html       # one run as a page",
     "sealstone simulate --scenario my.yaml --shrink",
     "sealstone simulate --search --minutes 5 > worst.yaml",
+    "sealstone simulate --profit --minutes 5             # a trader searches for gains at others' cost",
     "sealstone simulate --application names.ts --seeds 20",
     "sealstone simulate --application names.ts --costs   # the gas and rows to declare",
   ],
@@ -93,7 +98,8 @@ export function parseSimulateOptions(args: readonly string[]): ParsedSimulateOpt
   const values = readOptions(args, SIMULATE_OPTIONS);
   if (values.help === true) return { type: "help" };
   const costs = costsOf(values);
-  const speed = costs === undefined ? speedOptionsOf(values) : undefined;
+  const profit = profitOptionsOf(values);
+  const speed = (costs ?? profit) === undefined ? speedOptionsOf(values) : undefined;
   // A search has a seed of its own, and may begin with a scenario.
   const sources = [speed === undefined ? values.seed : undefined, values.seeds, values.scenario, values.story].filter(
     (value) => value !== undefined,
@@ -111,7 +117,7 @@ export function parseSimulateOptions(args: readonly string[]): ParsedSimulateOpt
   const { finality = "standard" } = values;
   if (finality !== "standard" && finality !== "fast") throw usage(`--finality takes standard or fast, not "${finality}"`);
   if (values.story !== undefined && finality === "fast") throw usage("--finality goes with seeds or --scenario, not with --story");
-  const [first, last] = seedsOf(values.seed, values.seeds);
+  const [first, last] = seedsOf(values.seed, values.seeds ?? (profit && "3"));
   return {
     type: "run",
     options: {
@@ -126,6 +132,7 @@ export function parseSimulateOptions(args: readonly string[]): ParsedSimulateOpt
       hasConsensus: values["no-consensus"] !== true,
       everyOperation: values["every-operation"] === true,
       costs,
+      profit,
       speed,
       finality,
       signatures: values.bls === true ? "bls" : "fast",

@@ -31,6 +31,8 @@ export interface LoadedApplication extends ApplicationEntry {
   readonly file: string;
   /** The entries of all its versions, oldest first; the last one is this one. */
   readonly versions: readonly ApplicationEntry[];
+  /** All that the file exports. */
+  readonly exports: Readonly<Record<string, unknown>>;
 }
 
 /** Each value of `copy` evaluates the file anew, with top-level variables of its own. Throws CommandFailure "usage". */
@@ -56,7 +58,7 @@ export async function loadApplication(path: string, { copy }: { readonly copy?: 
     ? versionsOf(application).map((version) => entryOf(applicationState(version, version.handlers), version))
     : statesOf(states).map((state) => entryOf(state));
   const newest = versions.at(-1);
-  if (newest !== undefined) return { ...newest, file, versions };
+  if (newest !== undefined) return { ...newest, file, versions, exports };
   const found = Object.keys(exports).length === 0 ? "nothing" : Object.keys(exports).join(", ");
   throw fail(`it exports no application (it exports ${found}); write: export const application = defineApplication({ … })`);
 }

@@ -67,7 +67,7 @@ function describeResult({ violation, speed }: RunResult): string {
   return speed === undefined ? "Passes." : `Passes with ${describeSpeed(speed)}.`;
 }
 
-function processorMs(): number {
+export function processorMs(): number {
   const { user, system } = process.cpuUsage();
   return (user + system) / 1_000;
 }

@@ -3,6 +3,7 @@
 import { CommandFailure } from "../../node/command/failure.ts";
 import { integerOf } from "../../node/command/options.ts";
 import { LATEST_REVISION } from "../../types/revisions.ts";
+import { PROFIT_RUNS_DEFAULT } from "../profit/options.ts";
 import type { Setup } from "./setup.ts";
 
 export interface SpeedOptions extends Pick<Setup, "validators" | "hasSealing" | "hasBuilders" | "revision"> {
@@ -18,9 +19,13 @@ const VALIDATORS_MAX = 16;
 export const SPEED_OPTIONS = {
   search: { type: "boolean", about: "search for the attack that slows the chain most, and print it as a scenario file" },
   strategies: { type: "boolean", about: "measure how much each strategy of one faulty validator or client slows the chain" },
-  runs: { type: "string", value: "N", about: `the budget of --search (${RUNS_DEFAULT}); --minutes gives it in processor time` },
+  runs: {
+    type: "string",
+    value: "N",
+    about: `the budget of --search (${RUNS_DEFAULT}), or of each seed and goal of --profit (${PROFIT_RUNS_DEFAULT}); --minutes gives it in processor time`,
+  },
   validators: { type: "string", value: "N", about: `of the chain of --search or --strategies, 4 to ${VALIDATORS_MAX} (4)` },
-  revision: { type: "string", value: "N", about: `of the chain of --search, --strategies or --costs (${LATEST_REVISION})` },
+  revision: { type: "string", value: "N", about: `of the chain of --search, --strategies, --costs or --profit (${LATEST_REVISION})` },
   sealing: { type: "boolean", about: "the chain of --search has the encrypted mempool" },
   builders: { type: "boolean", about: "the chain of --search has two builders, and the encrypted mempool" },
 } as const;
@@ -38,7 +43,7 @@ export function speedOptionsOf(values: Values): SpeedOptions | undefined {
     if (name !== undefined) throw new CommandFailure("usage", `--${name} ${why}\n(--help lists the options)`);
   }
   const mode = (["search", "strategies"] as const).find(isGiven);
-  if (mode === undefined) refuse(["revision"], "goes with --search, --strategies or --costs");
+  if (mode === undefined) refuse(["revision"], "goes with --search, --strategies, --costs or --profit");
   if (mode === undefined) return void refuse([...OF_SETUP, "runs"], "goes with --search");
   refuse(OF_SWEEPS, `does not go with --${mode}`);
   if (mode === "search") refuse(["strategies"], "does not go with --search");

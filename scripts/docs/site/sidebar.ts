@@ -26,7 +26,7 @@ export const CHAPTERS: readonly Chapter[] = [
     title: "Run a venue",
     pages: inFolder("venue", "markets feeds price-sources perpetuals settlement bridges shards fees genesis rent keys"),
   },
-  { title: "Chaos testing", pages: inFolder("chaos", "faults scenarios reports simulator attacks") },
+  { title: "Chaos testing", pages: inFolder("chaos", "faults scenarios reports simulator attacks profit") },
   {
     title: "Operate",
     pages: inFolder(

@@ -1,0 +1,141 @@
+/** X177: the search for a user's application. Its file exports `score`, and perhaps `setUp`. Steps are its operations, with inputs drawn
+ *  from their field types, and waiting. */
+
+import { z } from "zod";
+import type { ModuleState } from "../../ledger/modules/interface.ts";
+import { accountAt, openModuleChain, type TestChain } from "../../ledger/modules/test_chain.ts";
+import { CommandFailure, messageOf } from "../../node/command/failure.ts";
+import { loadApplication } from "../../node/modules/application_file.ts";
+import type { Layout, ModuleApi, Values } from "../../types/modules/declaration.ts";
+import { createDrawValues } from "../modules/random_values.ts";
+import type { Stream } from "../trace/streams.ts";
+import type { Evaluation, Moves, SearchTarget, StepResult } from "./target.ts";
+
+/** The search sends as the group. Its inputs also name the others, who act only in `setUp`. */
+const GROUP = ["ada", "bob", "eve"] as const;
+const NAMES = [...GROUP, "max", "zoe"];
+const WAITS_MS = [1_000, 60_000, 3_600_000, 86_400_000, 30 * 86_400_000];
+const WAIT_CHANCE = 0.15;
+
+const stepSchema = z.union([
+  z.strictObject({ as: z.enum(GROUP), operation: z.string(), input: z.record(z.string(), z.unknown()) }),
+  z.strictObject({
+    waitMs: z
+      .int()
+      .min(1)
+      .max(2 ** 40),
+  }),
+]);
+type Step = z.infer<typeof stepSchema>;
+
+interface Hooks {
+  score(chain: TestChain): unknown;
+  setUp(chain: TestChain): void;
+}
+
+/** Throws CommandFailure "usage". */
+export async function applicationTarget(path: string): Promise<SearchTarget<Step>> {
+  const { api, file, exports, state: load } = await loadApplication(path);
+  const { state } = await load();
+  const fail = (message: string, cause?: unknown) => new CommandFailure("usage", `--application ${file}: ${message}`, { cause });
+  const { score, setUp = () => undefined } = exports;
+  if (typeof score !== "function") throw fail("--profit needs a score; write: export const score = (chain) => …");
+  if (typeof setUp !== "function") throw fail("setUp must be a function of the chain");
+  if (Object.keys(api.operations).length === 0) throw fail("it has no operation to search with");
+  const hooks = { score, setUp } as Hooks;
+
+  function scoreOf(chain: TestChain): number {
+    const value = own("score", () => hooks.score(chain));
+    if ((typeof value === "number" || typeof value === "bigint") && Number.isFinite(Number(value))) return Number(value);
+    throw fail(`score must return a finite number or a bigint, not ${String(value)}`);
+  }
+
+  function own<Result>(name: keyof Hooks, call: () => Result): Result {
+    try {
+      return call();
+    } catch (error) {
+      throw fail(`${name} failed: ${messageOf(error)}`, error);
+    }
+  }
+
+  function open(): TestChain {
+    const chain = openChain(state);
+    own("setUp", () => hooks.setUp(chain));
+    return chain;
+  }
+
+  const first = open();
+  const firstScore = scoreOf(first);
+  return {
+    goals: [{ name: "score", about: `no steps of ${GROUP.join(", ")} raise it` }],
+    movesOf: (_, stream) => movesOf(api, stream, first),
+    evaluate(_, plan): Evaluation {
+      const [chain, results] = [open(), [] as StepResult[]];
+      try {
+        for (const step of plan) results.push(run(chain, api, step));
+      } catch (error) {
+        return { score: Number.MAX_SAFE_INTEGER, isViolation: true, summary: messageOf(error), results };
+      }
+      const rise = scoreOf(chain) - firstScore;
+      return { score: rise, isViolation: rise > 0, summary: `the score ${rise < 0 ? "falls" : "rises"} by ${Math.abs(rise)}`, results };
+    },
+    simpler: () => [],
+    describe: (step) => ("waitMs" in step ? `${step.waitMs} ms pass` : `${step.as} sends ${step.operation} ${withNames(step.input)}`),
+    mistakeOf: (step) => mistakeOf(api, step),
+  };
+}
+
+function openChain(state: ModuleState): TestChain {
+  const chain = openModuleChain([{ state }]);
+  for (const name of NAMES) chain.account(name);
+  return chain;
+}
+
+function run(chain: TestChain, api: ModuleApi, step: Step): StepResult {
+  if ("waitMs" in step) {
+    chain.advance(step.waitMs);
+    return { kind: "wait", isAccepted: true, text: "ok" };
+  }
+  const { fields } = api.operations[step.operation] as Layout;
+  const input = Object.fromEntries(Object.entries(fields).map(([name, field]) => [name, field.read(step.input[name])]));
+  const text = chain.as(step.as)[step.operation]?.(input as Values) ?? "";
+  return { kind: step.operation, isAccepted: text === "ok", text };
+}
+
+function movesOf(api: ModuleApi, stream: Stream, { height, timeMs }: TestChain): Moves<Step> {
+  const drawValues = createDrawValues({ stream, accounts: NAMES.map((_, at) => accountAt(at)), now: () => ({ height, timeMs }) });
+  function drawInput(layout: Layout, sender: string): Record<string, unknown> {
+    const values = drawValues(layout, sender);
+    return Object.fromEntries(Object.entries(layout.fields).map(([name, field]) => [name, field.write(values[name])]));
+  }
+  function drawStep(): Step {
+    if (stream.chance(WAIT_CHANCE)) return { waitMs: stream.pick(WAITS_MS) };
+    const [as, layout] = [stream.pick(GROUP), stream.pick(Object.values(api.operations))];
+    return { as, operation: layout.name, input: drawInput(layout, as) };
+  }
+  return {
+    firstPlans: 64,
+    drawStep,
+    drawPlan: () => Array.from({ length: stream.between(2, 10) }, drawStep),
+    vary(plan, at) {
+      const step = plan[at] as Step;
+      if ("waitMs" in step) return plan.with(at, drawStep());
+      const name = stream.pick([undefined, ...Object.keys(step.input)]);
+      if (name === undefined) return plan.with(at, { ...step, as: stream.pick(GROUP) });
+      const drawn = drawInput(api.operations[step.operation] as Layout, step.as);
+      return plan.with(at, { ...step, input: { ...step.input, [name]: drawn[name] } });
+    },
+  };
+}
+
+function mistakeOf(api: ModuleApi, given: unknown): string | undefined {
+  const { data: step } = stepSchema.safeParse(given);
+  if (step === undefined) return `expected { "as": "${GROUP.join("|")}", "operation": …, "input": { … } } or { "waitMs": … }`;
+  if ("waitMs" in step) return undefined;
+  if (!Object.hasOwn(api.operations, step.operation)) return `${api.name} has no operation "${step.operation}"`;
+  const fields = Object.entries((api.operations[step.operation] as Layout).fields);
+  const [name, field] = fields.find(([key, each]) => each.explain(step.input[key]) !== undefined) ?? [];
+  return name && `${name}: ${field?.explain(step.input[name])}`;
+}
+
+const withNames = (input: unknown): string => NAMES.reduce((text, name, at) => text.replaceAll(accountAt(at), name), JSON.stringify(input));

@@ -1,0 +1,127 @@
+/** `sealstone simulate --profit`: climbs once for each seed and goal, writes each violation into a file, and replays such a file. */
+
+import { readFileSync, writeFileSync } from "node:fs";
+import process from "node:process";
+import { z } from "zod";
+import { CommandFailure, EXIT_CODES, messageOf } from "../../node/command/failure.ts";
+import { meantHint } from "../../types/near.ts";
+import { LATEST_REVISION } from "../../types/revisions.ts";
+import { moduleArguments } from "../modules/choice_options.ts";
+import type { SimulateOptions } from "../options.ts";
+import { processorMs } from "../speed/command.ts";
+import { applicationTarget } from "./application.ts";
+import { type Attempt, climb } from "./climb.ts";
+import type { ProfitOptions } from "./options.ts";
+import type { Evaluation, Goal, SearchTarget } from "./target.ts";
+
+type Options = SimulateOptions & { readonly profit: ProfitOptions };
+type Say = (text: string) => void;
+
+interface Tally extends Goal {
+  runs: number;
+  readonly violatingSeeds: number[];
+  best: (Attempt<unknown> & { readonly seed: number }) | undefined;
+}
+
+const PROGRESS_EVERY_MS = 60_000;
+const planFile = z.strictObject({ goal: z.string(), revision: z.int().min(0).max(LATEST_REVISION), steps: z.array(z.unknown()).max(256) });
+
+/** `tradingAt` gives the target of the trading modules at a revision. Returns the exit code. */
+export async function runProfit(options: Options, tradingAt: (revision: number) => SearchTarget): Promise<number> {
+  const { applicationFile, profit } = options;
+  const say: Say = (text) => void (options.json ? process.stderr : process.stdout).write(`${text}\n`);
+  const saved = profit.replayFile === undefined ? undefined : readPlan(profit.replayFile);
+  const revision = profit.revision ?? saved?.revision ?? LATEST_REVISION;
+  const target = applicationFile === undefined ? tradingAt(revision) : await applicationTarget(applicationFile);
+  if (saved === undefined) return search(target, { ...options, revision }, say);
+  const { name: goal } = goalOf(target, saved.goal);
+  for (const [at, step] of saved.steps.entries()) {
+    const mistake = target.mistakeOf(step);
+    if (mistake !== undefined) throw new CommandFailure("usage", `${profit.replayFile}, step ${at + 1}: ${mistake}`);
+  }
+  const attempt = { ...target.evaluate(goal, saved.steps), plan: saved.steps };
+  say(describeAttempt(target, `${goal} ${attempt.isViolation ? "is violated" : "holds"}`, attempt));
+  if (options.json) process.stdout.write(`${JSON.stringify({ type: "replay", goal, revision, ...attempt })}\n`);
+  return attempt.isViolation ? EXIT_CODES.safety : EXIT_CODES.ok;
+}
+
+function search(target: SearchTarget, options: Options & { readonly revision: number }, say: Say): number {
+  const { first, last, lastsMs, revision, profit } = options;
+  const goals = profit.goals?.map((name) => goalOf(target, name)) ?? target.goals;
+  const tallies = goals.map((goal): Tally => ({ ...goal, runs: 0, violatingSeeds: [], best: undefined }));
+  const steps = new Map<string, { sent: number; accepted: number }>();
+  function observe({ results }: Evaluation): void {
+    for (const { kind, isAccepted } of results) {
+      const { sent, accepted } = steps.get(kind) ?? { sent: 0, accepted: 0 };
+      steps.set(kind, { sent: sent + 1, accepted: accepted + Number(isAccepted) });
+    }
+  }
+  const startMs = processorMs();
+  let [seed, saidMs] = [first, startMs];
+  // Without --keep-going, a goal rests after its first violation.
+  const open = (): Tally[] => tallies.filter(({ violatingSeeds }) => options.keepGoing || violatingSeeds.length === 0);
+  for (; open().length > 0 && (lastsMs === undefined ? seed <= last : seed === first || processorMs() - startMs < lastsMs); seed++) {
+    for (const tally of open()) {
+      const { best, runs } = climb(target, { goal: tally.name, seed, runsMax: profit.runsMax, observe });
+      tally.runs += runs;
+      if (tally.best === undefined || isWorse(best, tally.best)) tally.best = { ...best, seed };
+      if (!best.isViolation) continue;
+      tally.violatingSeeds.push(seed);
+      const file = `profit-${tally.name}-${seed}.json`;
+      writePlan(file, { goal: tally.name, revision, steps: [...best.plan] });
+      say(describeAttempt(target, `Seed ${seed} violates ${tally.name}`, best));
+      say(`  replay: ${["sealstone simulate --profit", ...moduleArguments(options), `--replay ${file}`].join(" ")}\n`);
+    }
+    if (processorMs() - saidMs < PROGRESS_EVERY_MS) continue;
+    saidMs = processorMs();
+    say(`Seeds ${first} to ${seed} are done.`);
+  }
+  const [runs, processorSeconds] = [tallies.reduce((sum, each) => sum + each.runs, 0), Math.round((processorMs() - startMs) / 1_000)];
+  const tried = [...steps].toSorted(([left], [right]) => (left < right ? -1 : 1));
+  say(`Steps accepted: ${tried.map(([kind, { sent, accepted }]) => `${kind} ${accepted} of ${sent}`).join(", ")}.`);
+  for (const tally of tallies) say(describeTally(tally));
+  const violated = tallies.filter(({ violatingSeeds }) => violatingSeeds.length > 0).length;
+  const done = `${runs} plans of seeds ${first} to ${seed - 1} in ${processorSeconds} s of processor time`;
+  say(`${tallies.length - violated} held, ${violated} violated; ${done}. The next seed is ${seed}.`);
+  const summary = { type: "profit", revision, runs, processorSeconds, nextSeed: seed, steps: Object.fromEntries(tried), goals: tallies };
+  if (options.json) process.stdout.write(`${JSON.stringify(summary)}\n`);
+  return violated === 0 ? EXIT_CODES.ok : EXIT_CODES.safety;
+}
+
+const isWorse = (one: Evaluation, other: Evaluation): boolean =>
+  one.isViolation === other.isViolation ? one.score > other.score : one.isViolation;
+
+function goalOf({ goals }: SearchTarget, wanted: string): Goal {
+  const [goal, names] = [goals.find(({ name }) => name === wanted), goals.map(({ name }) => name)];
+  if (goal !== undefined) return goal;
+  throw new CommandFailure("usage", `the goal must be one of ${names.join(", ")}, not "${wanted}"${meantHint(wanted, names)}`);
+}
+
+function describeAttempt(target: SearchTarget, title: string, { plan, results, summary }: Attempt<unknown>): string {
+  const lines = plan.map((step, at) => `  ${at + 1}. ${target.describe(step)}: ${results[at]?.text ?? "not reached"}`);
+  return [`${title}: ${summary}`, ...lines].join("\n");
+}
+
+function describeTally({ name, about, runs, violatingSeeds, best }: Tally): string {
+  const verdict = violatingSeeds.length === 0 ? "holds" : `is violated by seed ${violatingSeeds.join(", ")}`;
+  return `${name} (${about}) ${verdict}\n  best of ${runs} plans, score ${best?.score.toFixed(3)} in seed ${best?.seed}: ${best?.summary}`;
+}
+
+function readPlan(file: string): z.infer<typeof planFile> {
+  try {
+    return planFile.parse(JSON.parse(readFileSync(file, "utf8")));
+  } catch (error) {
+    const why = error instanceof z.ZodError ? z.prettifyError(error) : messageOf(error);
+    throw new CommandFailure("usage", `--replay ${file} is no file of steps: ${why}`, { cause: error });
+  }
+}
+
+/** One step a line, so that it is easy to edit. */
+function writePlan(file: string, { goal, revision, steps }: z.infer<typeof planFile>): void {
+  const lines = steps.map((step) => `  ${JSON.stringify(step)}`).join(",\n");
+  try {
+    writeFileSync(file, `{ "goal": "${goal}", "revision": ${revision}, "steps": [\n${lines}\n] }\n`);
+  } catch (error) {
+    throw new CommandFailure("environment", `cannot write ${file}: ${messageOf(error)}`, { cause: error });
+  }
+}

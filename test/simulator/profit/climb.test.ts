@@ -1,0 +1,54 @@
+/** The climb on a target of numbers, and the options of `simulate --profit`. */
+
+import t from "tap";
+import { parseSimulateOptions } from "../../../simulator/options.ts";
+import { climb } from "../../../simulator/profit/climb.ts";
+import type { SearchTarget } from "../../../simulator/profit/target.ts";
+
+/** Steps are drawn below 10 and vary by 3, so only climbing reaches a step of `limit`. */
+function targetOf(limit: number): SearchTarget<number> {
+  return {
+    goals: [],
+    movesOf: (_, stream) => ({
+      firstPlans: 16,
+      drawPlan: () => [stream.below(10), stream.below(10), stream.below(10)],
+      drawStep: () => stream.below(10),
+      vary: (plan, at) => plan.with(at, Math.min(40, (plan[at] ?? 0) + stream.between(-3, 3))),
+    }),
+    evaluate(_, plan) {
+      const score = Math.max(0, ...plan);
+      return { score, isViolation: score >= limit, summary: "", results: [] };
+    },
+    simpler: (step) => (step > 0 ? [step - 1] : []),
+    describe: String,
+    mistakeOf: () => undefined,
+  };
+}
+
+t.test("X170: a climb reaches what no random plan does, and shrinks it to the least violation", async (t) => {
+  const plans = [1, 2, 3, 4, 5].map((seed) => climb(targetOf(15), { goal: "", seed, runsMax: 600 }).best);
+  const found = plans.filter(({ isViolation }) => isViolation);
+  t.ok(found.length >= 3);
+  for (const { plan } of found) t.same(plan, [15]);
+});
+
+t.test("X170: a seed repeats, and a climb ends at its budget or without progress", async (t) => {
+  const run = (runsMax: number) => climb(targetOf(99), { goal: "", seed: 7, runsMax });
+  t.same(run(600), run(600));
+  t.ok(run(20).runs <= 20);
+  t.ok(run(1_000_000).runs < 2_000);
+});
+
+t.test("simulate --profit: flags that do not go together are refused", async (t) => {
+  const refused = {
+    "--goal gain": /--goal goes with --profit/,
+    "--profit --costs": /does not go with/,
+    "--profit --search": /--search does not go with --profit/,
+    "--profit --replay a.json --seed 1": /--seed does not go with --replay/,
+    "--profit --application a.ts --revision 0": /--revision does not go with/,
+    "--profit --revision 9": /--revision/,
+  };
+  for (const [line, message] of Object.entries(refused)) t.throws(() => parseSimulateOptions(line.split(" ")), message, line);
+  const profit = { revision: 0, goals: ["gain", "jump"] };
+  t.match(parseSimulateOptions("--profit --revision 0 --goal gain,jump".split(" ")), { options: { first: 1, last: 3, profit } });
+});
