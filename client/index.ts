@@ -88,7 +88,7 @@ export type { HiddenOptions } from "./hidden/context.ts";
 export type { HiddenDeal, HiddenOffer, HiddenProposal, HiddenTerms } from "./hidden/deals.ts";
 export { type HiddenClient, type HiddenPoolDetails, hidden, type NewHiddenPool } from "./hidden/index.ts";
 export type { HiddenLimit, HiddenOrder } from "./hidden/orders.ts";
-export type { HiddenAuctionView, HiddenMemberView, HiddenPoolView } from "./hidden/views.ts";
+export type { HiddenAuctionView, HiddenClaimView, HiddenMemberView, HiddenPoolView } from "./hidden/views.ts";
 export type { HistoryOperation, HistoryPage, HistoryTransaction } from "./history.ts";
 export { type Answer, canRetry, type Fetch, type HistoryHint, type RpcFailure } from "./http.ts";
 export { type KeyProofFlaw, type KeyProofResult, verifyKeyProof } from "./key_proof.ts";

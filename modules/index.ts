@@ -12,7 +12,7 @@ import { channels } from "./channels/api.ts";
 import { fastFinality } from "./fast_finality/api.ts";
 import { fees } from "./fees/api.ts";
 import { guards } from "./guards/api.ts";
-import { hidden } from "./hidden/api.ts";
+import { hidden, hiddenV1 } from "./hidden/api.ts";
 import { lending } from "./lending/api.ts";
 import { margin } from "./margin/api.ts";
 import { markets } from "./markets/api.ts";
@@ -208,6 +208,7 @@ export const MODULES: readonly ModuleEntry[] = [
     testnet: () => import("./validity/sim/testnet/index.ts"),
     commands: () => import("./validity/commands/index.ts"),
   },
+  { api: hiddenV1, state: () => import("./hidden/state/version_1/state.ts"), sim: () => import("./hidden/sim/version_1.ts") },
   {
     api: hidden,
     state: () => import("./hidden/state/index.ts"),

@@ -134,6 +134,14 @@ export const CHANGES = {
     revision: 1,
     without: "A lending pool can be below zero without an event, and lenders can leave while vouchers of a stopped bridge back its loans.",
   },
+  slowTakeovers: {
+    revision: 1,
+    without: "In private margin, renewals and takeovers fail while the price moves by 1 % in the time that their proofs take.",
+  },
+  hiddenNeedsKey: {
+    revision: 1,
+    without: "A program or a call from another chain can deposit into a hidden pool, and can never withdraw.",
+  },
 } as const satisfies Readonly<Record<string, Change>>;
 
 export type ChangeName = keyof typeof CHANGES;

@@ -1,6 +1,6 @@
 /** An owner's view of a hidden account, and the public moves into and out of it (HO2). */
 
-import { AUCTION_PRICES, edgesOf, ladderAround, pricesOf } from "../../types/hidden/terms.ts";
+import { auctionPricesOf, collarAround, edgesOf } from "../../types/hidden/terms.ts";
 import { formatGrains, formatPrice, formatSize, type TradedAsset } from "../catalog.ts";
 import { grainsOf } from "../margin/context.ts";
 import { checkKeys, inputError, show } from "../modules/errors.ts";
@@ -42,9 +42,9 @@ export function accountViewOf({ stored, market, member, wallet: { held, added, l
   const { base, quote } = market;
   const isMargin = stored.kind === "margin";
   const sizeOf = (amount: bigint): string => (isMargin ? formatSize(market, Number(amount)) : formatGrains(base, amount));
-  const prices = member.status === "locked" && stored.auction !== null ? pricesOf(ladderAround(stored.auction.mid)) : [];
-  const order = [...prices, ...prices].flatMap((ticks, level) => {
-    const [side, count] = [level < AUCTION_PRICES ? "buy" : "sell", lots[level] ?? 0] as const;
+  const limits = member.status === "locked" ? limitsOf(stored) : [];
+  const order = limits.flatMap((ticks, level) => {
+    const [side, count] = [level < limits.length / 2 ? "buy" : "sell", lots[level] ?? 0] as const;
     return count === 0 ? [] : [{ side, size: formatSize(market, count), price: formatPrice(market, ticks) }];
   });
   return {
@@ -58,6 +58,14 @@ export function accountViewOf({ stored, market, member, wallet: { held, added, l
     order,
     change: member.change === "none" ? undefined : { type: member.change, size: sizeOf(added.size), cash: formatGrains(quote, added.cash) },
   };
+}
+
+/** The worst price of each level in the running auction. */
+function limitsOf(stored: OwnState["stored"]): number[] {
+  const { auction } = stored;
+  if (auction === null) return [];
+  const [prices, { low, high }] = [auctionPricesOf(stored, auction.mid), collarAround(auction.mid)];
+  return stored.hasIndex && !auction.isClosed ? [high, low] : [...prices, ...prices];
 }
 
 export async function move(context: HiddenContext, request: HiddenMove): Promise<Receipt & { readonly amount: string }> {

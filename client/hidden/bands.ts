@@ -1,17 +1,9 @@
 /** Renewals and takeovers in a margin pool, and the keeper that sends them (PM11, PM12). */
 
 import { changeOf, type TakenPosition } from "../../types/hidden/lists.ts";
-import {
-  BAND_RATES,
-  type Band,
-  edgesOf,
-  isNearEdge,
-  PERCENT,
-  TAKEOVER_POSITIONS_MAX,
-  takeoverPriceOf,
-  type Valuation,
-} from "../../types/hidden/terms.ts";
+import { BAND_RATES, type Band, edgesOf, isNearEdge, PERCENT, TAKEOVER_POSITIONS_MAX, type Valuation } from "../../types/hidden/terms.ts";
 import { formatSize } from "../catalog.ts";
+import { grainsOrZeroOf } from "../margin/context.ts";
 import { ClientError, checkKeys, inputError } from "../modules/errors.ts";
 import type { Receipt } from "../modules/interface.ts";
 import { idOf } from "../modules/session.ts";
@@ -19,18 +11,25 @@ import { bandOf, type HiddenContext, type HiddenOptions, type OwnState, type Poo
 import { requireBand } from "./deals.ts";
 import { renewalOf, takeoverOf } from "./operations.ts";
 import type { OpenedPosition, ProvenMember } from "./proven.ts";
+import { advanceOf, offerFor, worthTaking } from "./takeovers.ts";
 import { priceOfValue, type StoredMember } from "./views.ts";
-import { leastEquity, withChange } from "./wallet.ts";
+import { leastEquity } from "./wallet.ts";
+
+export { offeredPriceOf } from "./takeovers.ts";
 
 export interface HiddenRenewal extends HiddenOptions {
   readonly pool: PoolName;
-  /** "10%", "20%" or "50%". Default: the account's rate; a renewal takes a lower one if the account does not cover that. */
+  /** "10%", "20%" or "50%". Default: the account's rate; a renewal takes a lower one if the account does not cover that,
+   *  which shows everybody that its position has lost. */
   readonly rate?: string | undefined;
 }
 
 export interface HiddenTakeover extends HiddenRenewal {
   /** Takes these accounts' positions, even at a loss. Default: all that bring the discount and that the account covers. */
   readonly owners?: readonly string[] | undefined;
+  /** The most that it pays beyond the market's price for positions that hold the pool, as a decimal. It comes back, with the discount,
+   *  only if their owners are solvent and move money again. Default: the value of one lot. */
+  readonly advanceMax?: string | undefined;
 }
 
 /** `size` is negative if short. */
@@ -50,13 +49,24 @@ export interface HiddenKeeper {
   readonly pool: PoolName;
   /** Also takes over other accounts' opened positions. */
   readonly take?: boolean | undefined;
+  /** As in `take`, for all takeovers of this keeper together. */
+  readonly advanceMax?: string | undefined;
+  /** Renews only at this rate. Default: the account's, or else a lower one, which shows everybody that its position has lost. */
+  readonly rate?: string | undefined;
   readonly onEvent?: ((event: HiddenKeeperEvent) => void) | undefined;
   readonly signal?: AbortSignal | undefined;
 }
 
+type FundedState = OwnState & { readonly member: ProvenMember };
+
+/** The opened positions of other accounts, and the market's value if it is known. */
+interface Takeovers {
+  readonly state: FundedState;
+  readonly opened: readonly OpenedPosition[];
+  readonly valuation: Valuation | undefined;
+}
+
 const NO_CHANGE = { size: 0n, cash: 0n };
-/** PM12: a taker gives up this share of a lot's value, so that its price still holds after a move in the owner's favour. */
-const SLACK = { losing: 0.0025, gaining: 0.01 } as const;
 const KEEPER_MS = { look: 200, proof: 1_000, afterError: 1_000 } as const;
 
 export async function renew(context: HiddenContext, request: HiddenRenewal): Promise<Receipt & { readonly rate: string }> {
@@ -72,46 +82,61 @@ export async function renew(context: HiddenContext, request: HiddenRenewal): Pro
   });
 }
 
-/** `known` is a state that was just proven. The first attempt uses it, since another reading may wait for a certificate. */
 export async function take(
   context: HiddenContext,
   request: HiddenTakeover,
-  known?: OwnState & { readonly member: ProvenMember },
+  known?: FundedState,
 ): Promise<Receipt & { readonly positions: readonly HiddenPosition[] }> {
-  checkKeys(request, ["pool", "rate", "owners", ...SEND_KEYS], 'take({ pool: "BTC-PERP" })');
-  const { pool: name, rate, owners: given, ...how } = request;
+  checkKeys(request, ["pool", "rate", "owners", "advanceMax", ...SEND_KEYS], 'take({ pool: "BTC-PERP" })');
+  const { pool: name, rate, owners: given, advanceMax, ...how } = request;
   if (given !== undefined && !Array.isArray(given)) throw inputError("`owners` must be a list of accounts.");
   const owners = given?.map((owner) => idOf(owner, "owners"));
-  const pool = await context.numberOf(name);
-  let first = known;
+  const state = known ?? (await context.readFunded(await context.numberOf(name), "margin"));
+  const choice = { rate, owners, advanceMax: advanceMaxOf(state, advanceMax) };
+  const { advanced: _, ...receipt } = await sendTakeover(context, await readTakeovers(context, state), { ...choice, how });
+  return receipt;
+}
+
+/** The first attempt uses what was just proven, since another reading may wait for a certificate. */
+function sendTakeover(
+  context: HiddenContext,
+  proven: Takeovers,
+  { rate, owners, advanceMax, how }: Pick<HiddenTakeover, "rate" | "owners"> & { readonly advanceMax: bigint; readonly how: HiddenOptions },
+) {
+  let first: Takeovers | undefined = proven;
   return context.submit(how, async () => {
-    const state = first ?? (await context.readFunded(pool, "margin"));
+    const read = first ?? (await readTakeovers(context, await context.readFunded(proven.state.stored.pool, "margin")));
     first = undefined;
+    const { state, opened } = read;
     const { stored, market } = state;
     if (state.member.status !== "free") throw refusal("lapsed");
-    const band = bandOf(state, rate);
-    const opened = await openedPositions(context, state);
-    const taken = owners === undefined ? worthTaking(state, opened, band) : opened.filter(({ owner }) => owners.includes(owner));
+    const [band, valuation] = [bandOf(state, rate), read.valuation ?? stored];
+    const named = opened.filter(({ owner }) => owners?.includes(owner)).map((position) => offerFor(position, valuation));
+    const taken = owners === undefined ? chosenOf(read, { band, advanceMax }) : named;
     if (owners !== undefined && (taken.length !== owners.length || taken.length > TAKEOVER_POSITIONS_MAX)) throw refusal("notOpened");
     if (taken.length === 0)
       throw refusal("notOpened", opened.length === 0 ? "No position is opened." : "No opened position is covered and brings a discount.");
     requireBand(state, { change: changeOf(taken), band });
-    const funding = stored.isHeld ? 0 : stored.lotValue - stored.value;
+    const funding = stored.isHeld && read.valuation === undefined ? 0 : stored.lotValue - valuation.value;
     const positions = taken.map(({ owner, lots, price }) => ({
       owner,
       size: formatSize(market, lots),
       price: priceOfValue(market, price + funding),
     }));
-    return { operation: context.module.operations.take(takeoverOf(state.wallet, taken, band)), positions };
+    const operation = context.module.operations.take(takeoverOf(state.wallet, taken, band));
+    return { operation, positions, advanced: advanceOf(taken, valuation) };
   });
 }
 
 /** Resolves when the signal aborts or the pool is retired. Rejects only if its first reading of the account fails. */
 export async function keep(context: HiddenContext, request: HiddenKeeper): Promise<void> {
-  checkKeys(request, ["pool", "take", "onEvent", "signal"], 'keep({ pool: "BTC-PERP", signal })');
+  checkKeys(request, ["pool", "take", "advanceMax", "rate", "onEvent", "signal"], 'keep({ pool: "BTC-PERP", signal })');
   const { onEvent = () => undefined, signal } = request;
   const pool = await context.numberOf(request.pool);
-  await context.readFunded(pool, "margin");
+  const first = await context.readFunded(pool, "margin");
+  // A wrong rate must fail now, and not when the band is about to lapse.
+  bandOf(first, request.rate);
+  const budget = { advanceMax: advanceMaxOf(first, request.advanceMax) };
   let lastReason: string | undefined;
   let provenAtMs = Number.NEGATIVE_INFINITY;
   // A node's report can only make the keeper look sooner: a node that kept saying "all is well" could make the band lapse.
@@ -119,7 +144,7 @@ export async function keep(context: HiddenContext, request: HiddenKeeper): Promi
     const isDue = lastReason !== undefined || performance.now() - provenAtMs >= KEEPER_MS.proof;
     if (!isDue && !(await isWorkReported(context, { ...request, pool }))) return undefined;
     provenAtMs = performance.now();
-    return act(context, { ...request, pool });
+    return act(context, { ...request, pool }, budget);
   };
   while (signal?.aborted !== true) {
     const event = await look().catch((error: unknown): HiddenKeeperEvent | undefined => {
@@ -148,15 +173,19 @@ async function isWorkReported(context: HiddenContext, { pool, take: takes }: Hid
 /** Results are proven, since later reads wait for the height at which a node says that an operation ran. */
 async function act(
   context: HiddenContext,
-  { pool, take: takes, signal }: HiddenKeeper & { readonly pool: number },
+  { pool, take: takes, rate: fixed, signal }: HiddenKeeper & { readonly pool: number },
+  budget: { advanceMax: bigint },
 ): Promise<HiddenKeeperEvent | undefined> {
   const state = await context.readFunded(pool, "margin");
   if (needsRenewal(state.member, state.stored)) {
-    const { height, rate } = await renew(context, { pool, signal });
+    const { height, rate } = await renew(context, { pool, rate: fixed, signal });
     return { type: "renewed", height, rate };
   }
-  if (takes !== true || worthTaking(state, await openedPositions(context, state), bandOf(state)).length === 0) return undefined;
-  const { height, positions } = await take(context, { pool, signal }, state);
+  if (takes !== true) return undefined;
+  const read = await readTakeovers(context, state);
+  if (chosenOf(read, { band: bandOf(state, fixed), ...budget }).length === 0) return undefined;
+  const { height, positions, advanced } = await sendTakeover(context, read, { rate: fixed, ...budget, how: { signal } });
+  budget.advanceMax -= advanced;
   return { type: "taken", height, positions };
 }
 
@@ -169,26 +198,24 @@ function coveredBand(state: OwnState): Band {
   return lower.findLast((each) => leastEquity(state.wallet.held, edgesOf(each)) >= 0n) ?? lower[0] ?? band;
 }
 
-async function openedPositions(
-  context: HiddenContext,
-  { stored: { value, lotValue }, wallet, report }: OwnState,
-): Promise<TakenPosition[]> {
-  const opened = (await context.proven.opened(report)).filter(({ owner }) => owner !== wallet.owner);
-  return opened.map((position) => ({ owner: position.owner, lots: position.lots, price: offeredPriceOf(position, { value, lotValue }) }));
+/** Undefined while the market's value is not known: without a valid index, and in version 1 while the pool is held. */
+async function marketValuationOf(context: HiddenContext, { stored, report }: OwnState): Promise<Valuation | undefined> {
+  const { value, lotValue, isHeld, hasIndex } = stored;
+  const hold = isHeld ? await context.proven.hold(report) : undefined;
+  if (hold?.isWindingUp === true) throw refusal("paused", "The pool is being wound up.");
+  return !hasIndex || (isHeld && hold === undefined) ? undefined : { value: hold?.target ?? value, lotValue };
 }
 
-export function offeredPriceOf({ band, lots }: Omit<OpenedPosition, "owner">, { value, lotValue }: Valuation): number {
-  const slack = lots * (value - band.centre) > 0 ? SLACK.gaining : SLACK.losing;
-  const moved = value + Math.sign(lots) * Math.floor(slack * lotValue);
-  return Math.min(Math.max(takeoverPriceOf(lots, band, { value: moved, lotValue }), band.low), band.high);
+async function readTakeovers(context: HiddenContext, state: FundedState): Promise<Takeovers> {
+  const [opened, valuation] = await Promise.all([context.proven.opened(state.report), marketValuationOf(context, state)]);
+  return { state, valuation, opened: opened.filter(({ owner }) => owner !== state.wallet.owner) };
 }
 
-/** PM12: while the pool is held at an edge, its value is not the market's, and a takeover would lose the difference. */
-function worthTaking({ stored, wallet }: OwnState, opened: readonly TakenPosition[], band: Band): TakenPosition[] {
-  const taken: TakenPosition[] = [];
-  for (const position of stored.isHeld || !stored.hasIndex ? [] : opened) {
-    const isCovered = leastEquity(withChange(wallet.held, changeOf([...taken, position])), edgesOf(band)) >= 0n;
-    if (isCovered && position.lots * (stored.value - position.price) > 0 && taken.length < TAKEOVER_POSITIONS_MAX) taken.push(position);
-  }
-  return taken;
+function chosenOf({ state, valuation, opened }: Takeovers, { band, advanceMax }: { band: Band; advanceMax: bigint }): TakenPosition[] {
+  return valuation === undefined ? [] : worthTaking({ valuation, opened, held: state.wallet.held, band, advanceMax });
+}
+
+/** HO38: by default the value of one lot, which frees a pool from dust. */
+function advanceMaxOf({ market, stored }: OwnState, text: string | undefined): bigint {
+  return BigInt(text === undefined ? stored.lotValue : grainsOrZeroOf(market.quote, text, "advanceMax"));
 }

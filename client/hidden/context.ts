@@ -5,6 +5,7 @@ import { viewKeyOf } from "../../crypto/hidden/notes.ts";
 import { bytesEqual, fromHex } from "../../types/bytes.ts";
 import { type AuctionRecord, hidden as api } from "../../types/hidden/hidden.ts";
 import { BAND_RATES, type Band } from "../../types/hidden/terms.ts";
+import { modulesRoute } from "../../types/rpc/module_routes.ts";
 import { TAGS } from "../../types/votes/signing.ts";
 import { formatGrains, type MarketInfo, type TradedAsset } from "../catalog.ts";
 import { MarginContext } from "../margin/context.ts";
@@ -69,6 +70,12 @@ export class HiddenContext extends MarketsContext {
     this.module = client.use(api).hidden;
     this.proven = new ProvenReader(this.module, session);
     this.#session = session;
+  }
+
+  /** HO26: the module's version on the chain, as one node's word. A wrong one only makes a request fail. */
+  async version(): Promise<number> {
+    const { modules } = await this.client.read((_, call) => call(modulesRoute, {}));
+    return modules.find(({ id }) => id === api.id)?.version ?? api.version;
   }
 
   async pools(): Promise<readonly StoredPool[]> {

@@ -3,7 +3,7 @@
 
 import "../codecs.ts";
 
-import { hidden as api } from "../../types/hidden/hidden.ts";
+import { hidden as api, hiddenV1 } from "../../types/hidden/hidden.ts";
 import { COLLECT_MS, POOL_ACCOUNTS_PRICED } from "../../types/hidden/terms.ts";
 import { doublingsOf } from "../../types/modules/rows.ts";
 import { tableLayoutOf } from "../../types/modules/table_layout.ts";
@@ -11,8 +11,9 @@ import { parseSize } from "../catalog.ts";
 import { decimalOf, type MarketName, wholeNumberOf } from "../markets/context.ts";
 import { asInput, describeUnits } from "../modules/assets.ts";
 import type { ClientExtension } from "../modules/client.ts";
-import { checkKeys, orThrow } from "../modules/errors.ts";
+import { checkKeys, inputError, orThrow } from "../modules/errors.ts";
 import type { ModuleClient, Receipt } from "../modules/interface.ts";
+import { oracles } from "../oracles/index.ts";
 import { parsePercent } from "../units.ts";
 import { type Governed, govern } from "../venue/govern.ts";
 import { accountViewOf, close, type HiddenAccountView, type HiddenMove, move } from "./accounts.ts";
@@ -25,7 +26,9 @@ import * as views from "./views.ts";
 export interface NewHiddenPool extends HiddenOptions {
   /** A spot market gives an auction pool, and a perpetual a margin pool. */
   readonly market: MarketName;
-  /** A multiple of the market's lot. An order has at most 1,023 of them at one price. */
+  /** The symbol of a price feed, such as "ETH/USD": the auctions cross at its index. Left out: they have a ladder of 8 prices. */
+  readonly feed?: string | undefined;
+  /** A multiple of the market's lot. An order has at most 65,535 of them, or in a ladder pool 1,023 at one price. */
   readonly lot: string;
   /** Of each fill in an auction, up to "1%". Default: "0%". */
   readonly tradingFee?: string | undefined;
@@ -37,6 +40,9 @@ export interface HiddenPoolDetails extends views.HiddenPoolView {
   readonly members: readonly views.HiddenMemberView[];
   /** The last auctions that had orders, the newest first. */
   readonly results: readonly views.HiddenAuctionView[];
+  /** The symbol of a live midpoint pool's feed. */
+  readonly feed: string | undefined;
+  readonly claims: readonly views.HiddenClaimView[];
 }
 
 export interface HiddenClient {
@@ -105,16 +111,35 @@ export const hidden: ClientExtension<"hidden", HiddenClient> = {
         const { pool, ...how } = request;
         return govern(client, context.module.operations.retirePool({ pool: await context.numberOf(pool) }), { ...how, sealed: false });
       },
-      module: context.module,
+      module: { ...context.module, live: inEitherVersion(client.use(hiddenV1).hidden.live, context.module.live) },
     };
   },
 };
 
+/** HO26: the one table whose entries differ between the versions is read with the chain's. */
+function inEitherVersion<Table extends object>(first: object, latest: Table): Table {
+  type Method = (...given: unknown[]) => Promise<{ readonly reason?: string }>;
+  const methods = Object.entries(first as Record<string, Method>).map(([name, method]) => {
+    const either: Method = async (...given) => {
+      const result = await method(...given);
+      return result.reason === "otherDeclaration" ? ((latest as Record<string, Method>)[name] as Method)(...given) : result;
+    };
+    return [name, either];
+  });
+  return Object.fromEntries(methods) as Table;
+}
+
 async function show(context: HiddenContext, pool: number): Promise<HiddenPoolDetails> {
   const { stored, market } = await context.read(pool);
   const results = orThrow(await context.module.resultsOf({ pool }), { what: "The auctions could not be read" }).value?.results ?? [];
+  const details =
+    (await context.version()) > 1
+      ? orThrow(await context.module.detailsOf({ pool }), { what: "The pool could not be read" }).value
+      : undefined;
   return {
     ...views.poolViewOf(market, stored),
+    feed: details?.feed ?? undefined,
+    claims: details === undefined ? [] : views.claimViewsOf(market, details),
     members: stored.members.map((member) => views.memberViewOf(market, member)),
     results: results.map((result) => views.resultViewOf(market, result)),
   };
@@ -131,14 +156,19 @@ async function accountDeposit(context: HiddenContext, pool: number): Promise<str
 }
 
 async function open(context: HiddenContext, request: NewHiddenPool): Promise<Governed> {
-  checkKeys(request, ["market", "lot", "tradingFee", "collectMs", ...SEND_KEYS], 'open({ market: "ETH/USD", lot: "0.1" })');
-  const { market: name, lot, tradingFee = "0%", collectMs = COLLECT_MS.default, ...how } = request;
+  checkKeys(request, ["market", "feed", "lot", "tradingFee", "collectMs", ...SEND_KEYS], 'open({ market: "ETH/USD", lot: "0.1" })');
+  const { market: name, feed, lot, tradingFee = "0%", collectMs = COLLECT_MS.default, ...how } = request;
   const market = await context.market(name);
   const terms = asInput(() => ({ lots: parseSize(market, decimalOf(lot, "lot")), feePpm: parsePercent(tradingFee, "the fee") }));
-  const operation = context.module.operations.openPool({
-    market: market.market,
-    ...terms,
-    collectMs: wholeNumberOf(collectMs, "collectMs", 2 ** 32),
-  });
+  const input = { market: market.market, ...terms, collectMs: wholeNumberOf(collectMs, "collectMs", 2 ** 32) };
+  const { openPool, openMidpoint } = context.module.operations;
+  const operation = feed === undefined ? openPool(input) : openMidpoint({ ...input, feed: await feedOf(context, feed) });
   return govern(context.client, operation, { ...how, sealed: false });
+}
+
+/** A feed's number is proven, or a node could have the venue sign for another one. */
+async function feedOf(context: HiddenContext, symbol: string): Promise<number> {
+  if ((await context.version()) === 1)
+    throw inputError("A midpoint pool needs version 2 of the module `hidden`. See: sealstone upgrade plan hidden");
+  return (await context.client.use(oracles).oracles.feed(symbol)).feed;
 }

@@ -61,15 +61,22 @@ export function completeDeal(
   { offer, first }: { readonly offer: Offer; readonly first: Pick<StoredMember, "size" | "cash"> },
   band: Band,
 ): HiddenInput<"deal"> | undefined {
-  const { terms, moved } = termsOf(wallet, offer);
+  const { terms } = termsOf(wallet, offer);
   if (!verifyEd25519(fromHex(offer.first), signedBytesOf(offer, terms), offer.signature)) return undefined;
   const firstBand = { centre: offer.firstCentre, lotValue: offer.firstLotValue, rate: offer.firstRate };
   const sides = {
     first: sideOf({ size: fromHex(first.size), cash: fromHex(first.cash) }, firstBand),
     second: sideOf(wallet.account, band),
   };
-  const proof = concatBytes([offer.proof, proveDealSide(terms, { ...secretsOf(wallet), ...moved, role: "second", side: sides.second })]);
-  if (!verifyStatement({ type: "deal", terms, ...sides }, proof)) return undefined;
+  const input = acceptOffer(wallet, offer, band);
+  return verifyStatement({ type: "deal", terms, ...sides }, input.proof) ? input : undefined;
+}
+
+/** Adds the second party's half, and checks nothing. */
+export function acceptOffer(wallet: Wallet, offer: Offer, band: Band): HiddenInput<"deal"> {
+  const { terms, moved } = termsOf(wallet, offer);
+  const side = sideOf(wallet.account, band);
+  const proof = concatBytes([offer.proof, proveDealSide(terms, { ...secretsOf(wallet), ...moved, role: "second", side })]);
   const own = ownedFields(wallet, afterDeal(wallet.held, moved, -1n));
   return { ...publicFieldsOf(offer, terms), ...own, ...band, signature: offer.signature, proof };
 }

@@ -1,6 +1,14 @@
-/** Hidden orders (HO5): from limits in decimals to the lots at an auction's prices. */
+/** Orders of a hidden auction (HO5, HO30): from limits in decimals to the lots at an auction's prices. */
 
-import { AUCTION_LEVELS, AUCTION_PRICES, buyCostsOf, LEVEL_LOTS_MAX, ladderAround, pricesOf } from "../../types/hidden/terms.ts";
+import {
+  AUCTION_LEVELS,
+  AUCTION_PRICES,
+  auctionPricesOf,
+  collarAround,
+  LEVEL_LOTS_MAX,
+  MIDPOINT_LOTS_MAX,
+  orderCostsOf,
+} from "../../types/hidden/terms.ts";
 import { formatGrains, formatPrice, formatSize, type MarketInfo, parsePrice, parseSize } from "../catalog.ts";
 import { decimalOf } from "../markets/context.ts";
 import { asInput } from "../modules/assets.ts";
@@ -29,7 +37,8 @@ export interface HiddenLimit {
 
 export interface HiddenOrder extends HiddenOptions {
   readonly pool: PoolName;
-  /** Each goes to the auction's nearest price that is no worse. An order without limits looks like any other, and trades nothing. */
+  /** In a midpoint pool each must accept every price of the auction's range. In a ladder pool each goes to the nearest price that is no
+   *  worse, and an order without limits looks like any other, and trades nothing. */
   readonly limits: readonly HiddenLimit[];
 }
 
@@ -45,11 +54,12 @@ export async function order(context: HiddenContext, request: HiddenOrder): Promi
   const pool = await context.numberOf(name);
   return context.submit(how, async () => {
     const { state, auction } = await openAuction(context, pool, how.signal);
-    const ladder = ladderAround(auction.mid);
-    const terms = { auction: auction.number, buyCosts: buyCostsOf(ladder, state.stored), lot: state.stored.lot };
-    const lots = levelsOf(state.market, pricesOf(ladder), limits);
+    const { stored, market } = state;
+    const terms = { auction: auction.number, buyCosts: orderCostsOf(stored, auction.mid), lot: stored.lot };
+    const lots = stored.hasIndex ? sidesOf(market, auction.mid, limits) : levelsOf(market, auctionPricesOf(stored, auction.mid), limits);
     requireCover(state, { ...terms, lots });
-    return { operation: context.module.operations.order(orderOf(state.wallet, { ...terms, lots })), auction: auction.number };
+    const operationOf = context.module.operations[stored.hasIndex ? "orderAtMid" : "order"];
+    return { operation: operationOf(orderOf(state.wallet, { ...terms, lots })), auction: auction.number };
   });
 }
 
@@ -81,10 +91,31 @@ async function openAuction(context: HiddenContext, pool: number, signal: AbortSi
     const state = await context.readFunded(pool, "auction");
     const { auction, timeMs } = state.stored;
     if (state.member.status === "locked") throw refusal("locked");
-    if (auction === null) throw refusal("auctionClosed", `An auction needs a bid and an ask in the book of ${state.market.symbol}.`);
+    const needed = state.stored.hasIndex ? "a valid index, and trading in" : "a bid and an ask in the book of";
+    if (auction === null) throw refusal("auctionClosed", `An auction needs ${needed} ${state.market.symbol}.`);
     if (!auction.isClosed && auction.closesAtMs - timeMs >= LEAD_MS) return { state, auction };
     if (Date.now() > untilMs) throw refusal("auctionClosed");
   }
+}
+
+/** HO33: the lots to buy and to sell in a midpoint pool. */
+function sidesOf(market: MarketInfo, mid: number, limits: readonly HiddenLimit[]): number[] {
+  const { low, high } = collarAround(mid);
+  const sides = { buy: 0, sell: 0 };
+  for (const limit of limits) {
+    checkKeys(limit, ["side", "size", "price"], '{ side: "buy", size: "2", price: "3000" }');
+    const { isBuy, lots, ticks } = limitOf(market, limit);
+    if (isBuy ? ticks < high : ticks > low) {
+      const range = `${formatPrice(market, low)} to ${formatPrice(market, high)}`;
+      throw inputError(`This auction crosses at the index, anywhere from ${range}, so it cannot keep to a limit of ${limit.price}.`);
+    }
+    sides[limit.side] += lots;
+  }
+  if (sides.buy + sides.sell === 0)
+    throw inputError("Name a side and a size. In a midpoint pool an empty order hides nothing, and can get a lone order opened.");
+  if (Math.max(sides.buy, sides.sell) > MIDPOINT_LOTS_MAX)
+    throw inputError(`An order has at most ${formatSize(market, MIDPOINT_LOTS_MAX)} ${market.base.symbol} on one side.`);
+  return [sides.buy, sides.sell];
 }
 
 function levelsOf(market: MarketInfo, prices: readonly number[], limits: readonly HiddenLimit[]): number[] {
@@ -106,7 +137,7 @@ function levelsOf(market: MarketInfo, prices: readonly number[], limits: readonl
 
 function requireCover({ market, wallet: { held } }: OwnState, { buyCosts, lot, lots }: Parameters<typeof orderOf>[1]): void {
   const cost = buyCosts.reduce((sum, each, level) => sum + each * BigInt(lots[level] ?? 0), 0n);
-  const sold = BigInt(lot) * BigInt(lots.slice(AUCTION_PRICES).reduce((sum, count) => sum + count, 0));
+  const sold = BigInt(lot) * BigInt(lots.slice(buyCosts.length).reduce((sum, count) => sum + count, 0));
   const sizeOf = (grains: bigint): string => `${formatGrains(market.base, grains)} ${market.base.symbol}`;
   if (cost > held.cash.amount)
     throw inputError(`The buys cost up to ${moneyOf(market, cost)} with fees, and the account has ${moneyOf(market, held.cash.amount)}.`);

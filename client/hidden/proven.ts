@@ -1,6 +1,6 @@
 /** HO22 Reads what a wallet relies on from state proofs. A node's report only says which entries to prove, and how long to wait. */
 
-import type { AuctionRecord, BandRecord, hidden, PoolRecord } from "../../types/hidden/hidden.ts";
+import type { AuctionRecord, BandRecord, HoldRecord, hidden, PoolRecord } from "../../types/hidden/hidden.ts";
 import { decodeFactors } from "../../types/hidden/lists.ts";
 import { type Band, type Edges, edgesOf } from "../../types/hidden/terms.ts";
 import { type AccountId, ZERO_HASH } from "../../types/ids.ts";
@@ -93,6 +93,12 @@ export class ProvenReader {
       if (band !== undefined || account === undefined || account.size === ZERO_HASH) return account && { ...account, ...band };
     }
     throw wrongPool(report.pool);
+  }
+
+  /** Undefined unless the pool is held, and in version 1, whose table lacks these fields. */
+  async hold({ pool }: Report): Promise<HoldRecord | undefined> {
+    const { value } = orThrow(await this.#module.live.prove({ pool }, { minHeight: this.minHeight }), READ);
+    return value?.target ? value : undefined;
   }
 
   /** A node can leave a position out, but not make one up. */

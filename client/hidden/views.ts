@@ -1,7 +1,7 @@
 /** What is public of hidden pools, in symbols and decimals. The SDK and the dashboard share it, so it loads no cryptography. */
 
 import type { hidden } from "../../types/hidden/hidden.ts";
-import { AUCTION_PRICES, edgesOf } from "../../types/hidden/terms.ts";
+import { edgesOf } from "../../types/hidden/terms.ts";
 import type { AccountId } from "../../types/ids.ts";
 import type { InferShape } from "../../types/schema/index.ts";
 import { type Catalog, findMarket, formatGrains, formatPrice, formatSize, type MarketInfo } from "../catalog.ts";
@@ -17,6 +17,8 @@ export type StoredResult = Output<"resultsOf">["results"][number];
 export interface HiddenPoolView {
   readonly pool: number;
   readonly kind: "auction" | "margin";
+  /** Of an auction pool. midpoint: it crosses at a feed's index, and opens two sums. ladder: it opens the sums at 8 prices. */
+  readonly pricing: "midpoint" | "ladder" | undefined;
   readonly market: string;
   readonly base: string;
   readonly quote: string;
@@ -31,10 +33,11 @@ export interface HiddenPoolView {
   readonly cash: string;
   /** Only a live margin pool has it. */
   readonly mark: string | undefined;
-  /** Undefined unless it is a live auction pool whose market has a bid and an ask. */
+  /** Undefined unless it is a live auction pool with a valid index, or for a ladder a bid and an ask. */
   readonly auction:
     | {
         readonly number: number;
+        /** In a midpoint pool: the two ends of the range, and once it is closed the price. */
         readonly prices: readonly string[];
         readonly orders: number;
         readonly closesAtMs: number;
@@ -52,6 +55,13 @@ export interface HiddenMemberView {
   readonly band: { readonly low: string; readonly high: string; readonly rate: string } | undefined;
   /** Negative if short. Undefined unless it is opened. */
   readonly openedSize: string | undefined;
+}
+
+/** HO37: what the debtor's position lost beyond its band. The creditor gets it once the debtor proves that it is solvent. */
+export interface HiddenClaimView {
+  readonly debtor: AccountId;
+  readonly creditor: AccountId;
+  readonly amount: string;
 }
 
 export interface HiddenAuctionView {
@@ -84,6 +94,7 @@ export function poolViewOf(market: MarketInfo, stored: StoredPool): HiddenPoolVi
   return {
     pool,
     kind,
+    pricing: isMargin ? undefined : stored.hasIndex ? "midpoint" : "ladder",
     market: market.symbol,
     base: base.symbol,
     quote: quote.symbol,
@@ -111,13 +122,16 @@ export function memberViewOf(
   return { owner, status, band: { low: priceOfValue(market, low), high: priceOfValue(market, high), rate: `${band.rate}%` }, openedSize };
 }
 
+export const claimViewsOf = ({ quote }: MarketInfo, { claims }: Output<"detailsOf">): HiddenClaimView[] =>
+  claims.map(({ debtor, creditor, grains }) => ({ debtor, creditor, amount: formatGrains(quote, grains) }));
+
 export function resultViewOf(market: MarketInfo, stored: StoredResult): HiddenAuctionView {
   const { number, outcome, orders, price, prices, sums, closedAtMs, settledAtMs } = stored;
   const sumAt = (level: number): string => formatSize(market, sums[level] ?? 0);
   const levels = prices.map((ticks, level) => ({
     price: formatPrice(market, ticks),
     buy: sumAt(level),
-    sell: sumAt(AUCTION_PRICES + level),
+    sell: sumAt(prices.length + level),
   }));
   return {
     number,

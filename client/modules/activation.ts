@@ -36,9 +36,10 @@ const hashes = new WeakMap<ModuleApi, string>();
 
 function findMismatch({ modules, plan }: ModulesResponse, api: ModuleApi): Failure | undefined {
   const { id, name, version } = api;
-  if (!hashes.has(api)) hashes.set(api, declarationHashOf(api));
+  const usable = [api, ...(api.includes ?? [])];
+  for (const each of usable) if (!hashes.has(each)) hashes.set(each, declarationHashOf(each));
   const active = modules.find((each) => each.id === id) ?? modules.find((each) => each.name === name);
-  if (active?.declarationHash === hashes.get(api)) return undefined;
+  if (usable.some((each) => active?.declarationHash === hashes.get(each))) return undefined;
   const isPlanned = plan?.modules.some((each) => each.id === id && each.version === version) === true;
   const planned = isPlanned ? `An upgrade plan activates version ${version} at height ${plan.height}.` : undefined;
   if (active === undefined) {

@@ -36,6 +36,11 @@ export async function verifyEntry(
   const { value: root, header } = certified;
   const height = header.executedHeight;
   if (shown.proof === null) return asked.table.ordered ? fail("malformedProof") : { ...fail("absenceUnprovable"), height };
-  const verdict = verifyTableProof({ ...asked, root, proof: shown.proof });
+  let verdict = verifyTableProof({ ...asked, root, proof: shown.proof });
+  for (const api of asked.api.includes ?? []) {
+    const table = api.tables[asked.table.name];
+    if (!verdict.ok && verdict.reason === "wrongDeclaration" && table !== undefined)
+      verdict = verifyTableProof({ ...asked, api, table, root, proof: shown.proof });
+  }
   return verdict.ok ? { ok: true, value: verdict.value, height, header } : fail(REASONS[verdict.reason]);
 }

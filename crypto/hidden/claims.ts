@@ -15,7 +15,6 @@ import {
   type DealSide,
   type DealTerms,
   HIDDEN_BITS,
-  ORDER_PRICES,
   type OrderStatement,
   type PoolScope,
   type WithdrawalStatement,
@@ -49,11 +48,13 @@ export function orderClaim({ scope, account, auction, buyCosts, lotSize, ciphert
   for (const cost of buyCosts) appendNumber(transcript, "cost", cost);
   appendNumber(transcript, "lotSize", lotSize);
   transcript.append("order", ciphertexts);
-  const lots = Array.from({ length: 2 * ORDER_PRICES }, (_, level) => splitCiphertext(ciphertexts, level).commitment);
+  const prices = buyCosts.length;
+  const bits = prices === 1 ? HIDDEN_BITS.midpointLots : HIDDEN_BITS.orderLots;
+  const lots = Array.from({ length: 2 * prices }, (_, level) => splitCiphertext(ciphertexts, level).commitment);
   const forms: RangeForm[] = [
-    ...lots.map((_, level) => ({ factors: [...repeat(0n, 2 + level), 1n], constant: 0n, bits: HIDDEN_BITS.orderLots })),
+    ...lots.map((_, level) => ({ factors: [...repeat(0n, 2 + level), 1n], constant: 0n, bits })),
     { factors: [0n, 1n, ...buyCosts.map((cost) => -cost)], constant: 0n, bits: HIDDEN_BITS.orderRemainder },
-    { factors: [1n, 0n, ...repeat(0n, ORDER_PRICES), ...repeat(-lotSize, ORDER_PRICES)], constant: 0n, bits: HIDDEN_BITS.orderRemainder },
+    { factors: [1n, 0n, ...repeat(0n, prices), ...repeat(-lotSize, prices)], constant: 0n, bits: HIDDEN_BITS.orderRemainder },
   ];
   return { transcript, key: scope.key, commitments: [account.size, account.cash, ...lots], forms };
 }

@@ -42,7 +42,7 @@ export function sealNote(owner: NoteOwner, { held, lots, seed }: Note, nonce: Ui
     encodeOpening(held.size),
     encodeOpening(held.cash),
     seed,
-    ...lots.map((count) => toLittleEndian(BigInt(count), 2)),
+    ...Array.from({ length: 2 * ORDER_PRICES }, (_, level) => toLittleEndian(BigInt(lots[level] ?? 0), 2)),
   ]);
   return concatBytes([nonce, cipherOf(owner, nonce).encrypt(text)]);
 }

@@ -16,9 +16,9 @@ export const HIDDEN_BYTES = {
 } as const;
 
 /** The widths that the range proofs show. A margin account's size is shifted by half of its range. */
-export const HIDDEN_BITS = { remainder: 64, orderLots: 10, orderRemainder: 48, equity: 52, size: 24 } as const;
+export const HIDDEN_BITS = { remainder: 64, orderLots: 10, midpointLots: 16, orderRemainder: 48, equity: 52, size: 24 } as const;
 
-/** An order has lots to buy at each of these prices, then lots to sell at each. */
+/** An order has lots to buy at each of these prices, then lots to sell at each. One for a midpoint pool has a single price. */
 export const ORDER_PRICES = 8;
 
 /** The pool that a proof is for. */
@@ -56,7 +56,8 @@ export interface WithdrawalStatement {
   readonly amount: bigint;
 }
 
-/** HO3, HO5: the ciphertexts are well formed and have 10 bits each, and cash and size cover all buys and all sells. */
+/** HO3, HO5: the ciphertexts are well formed and have 10 bits each, or 16 with a single price, and cash and size cover all buys and all
+ *  sells. */
 export interface OrderStatement {
   readonly type: "order";
   readonly scope: PoolScope;
@@ -66,7 +67,7 @@ export interface OrderStatement {
   readonly buyCosts: readonly bigint[];
   /** The grains of size in a lot. */
   readonly lotSize: bigint;
-  /** 16 ciphertexts, one after another. */
+  /** Two ciphertexts for each price, one after another. */
   readonly ciphertexts: Uint8Array;
 }
 

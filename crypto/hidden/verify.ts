@@ -47,7 +47,7 @@ export function verifyDealSide(
 
 function verifyOrder(statement: OrderStatement, proof: Uint8Array, range: RangeVerifier): boolean {
   const { scope, buyCosts, ciphertexts } = statement;
-  if (buyCosts.length !== ORDER_PRICES || ciphertexts.length !== 2 * ORDER_PRICES * HIDDEN_BYTES.ciphertext) return false;
+  if (![1, ORDER_PRICES].includes(buyCosts.length) || ciphertexts.length !== 2 * buyCosts.length * HIDDEN_BYTES.ciphertext) return false;
   const claim = orderClaim(statement);
   return (
     areCiphertexts(claim.transcript.clone(), { key: scope.key, ciphertexts }, proof) &&

@@ -1,3 +1,3 @@
-/** The declaration of the hidden module: accounts whose amounts are commitments, their call auctions and their margin (SPEC.md). */
+/** The declaration of the hidden module: accounts whose amounts are commitments, their auctions and their margin (SPEC.md). */
 
-export { hidden } from "../../types/hidden/hidden.ts";
+export { hidden, hiddenV1 } from "../../types/hidden/hidden.ts";

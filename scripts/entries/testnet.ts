@@ -79,7 +79,9 @@ export interface TestnetOptions extends EmbeddedOptions {
   readonly channels?: number | undefined;
   /** A client closes its channel with an old state, and a watchtower overrules it. */
   readonly staleClose?: boolean | undefined;
-  /** Encrypted orders in each auction of a hidden pool. */
+  /** Orders in each hidden auction at the oracle's mid. */
+  readonly midpointOrders?: number | undefined;
+  /** Orders in each hidden auction with a ladder of prices. */
   readonly hiddenOrders?: number | undefined;
   /** Accounts that make hidden deals in a margin pool. */
   readonly privateMargin?: number | undefined;

@@ -122,7 +122,7 @@ export const CLIENT_MUTANTS: readonly Mutant[] = [
     rule: "CL14",
     class: "certificates",
     file: "client/modules/activation.ts",
-    find: "active?.declarationHash === hashes.get(api)",
+    find: "active?.declarationHash === hashes.get(each)",
     replace: "active !== undefined",
     what: "A client signs operations for a module whose declaration on the chain is another one.",
     test: MODULES,

@@ -50,7 +50,7 @@ t.test("withApplication: an application replaces a later module of its name or i
   };
   t.same(await replacedBy("name.mjs", 'name: "fees"'), ["fees"]);
   t.same(await replacedBy("both.mjs", 'name: "rent", id: 9'), ["lending", "rent"]);
-  t.same(await replacedBy("needed.mjs", 'name: "margin"'), ["margin", "options", "lending", "guards", "hidden"]);
+  t.same(await replacedBy("needed.mjs", 'name: "margin"'), ["margin", "options", "lending", "guards", "hidden", "hidden"]);
 });
 
 t.test("loadApplication: a wrong file is a usage error that says what is wrong and where", async (t) => {

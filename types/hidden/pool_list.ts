@@ -1,19 +1,21 @@
-/** HO1: the pools that a plan lists, as the text of the parameter `pools`: `MARKET:LOTS[:FEE_PPM[:COLLECT_MS]]`, separated by commas. */
+/** HO1: the pools that a plan lists, as the text of the parameter `pools`: `MARKET:LOTS[:FEE_PPM[:COLLECT_MS[:FEED]]]`, separated by
+ *  commas. A feed makes it a midpoint pool (HO30). */
 
 import { COLLECT_MS, POOLS_LIVE_MAX } from "./terms.ts";
 
 export const POOL_LIST_BYTES_MAX = 512;
 
-/** The arguments of `openPool`. */
+/** The arguments of `openPool` or `openMidpoint`. */
 export interface ListedPool {
   readonly market: number;
   readonly lots: number;
   readonly feePpm: number;
   readonly collectMs: number;
+  readonly feed?: number;
 }
 
 export const formatPoolList = (pools: readonly ListedPool[]): string =>
-  pools.map(({ market, lots, feePpm, collectMs }) => `${market}:${lots}:${feePpm}:${collectMs}`).join();
+  pools.map(({ market, lots, feePpm, collectMs, feed }) => [market, lots, feePpm, collectMs, feed ?? []].flat().join(":")).join();
 
 /** Throws a RangeError that names the first wrong entry. */
 export function parsePoolList(text: string): ListedPool[] {
@@ -22,8 +24,9 @@ export function parsePoolList(text: string): ListedPool[] {
   return entries
     .filter((entry) => entry !== "")
     .map((entry) => {
-      if (!/^\d{1,9}(:\d{1,9}){1,3}$/.test(entry)) throw new RangeError(`pools: "${entry}" is not MARKET:LOTS[:FEE_PPM[:COLLECT_MS]]`);
-      const [market = 0, lots = 0, feePpm = 0, collectMs = COLLECT_MS.default] = entry.split(":").map(Number);
-      return { market, lots, feePpm, collectMs };
+      if (!/^\d{1,9}(:\d{1,9}){1,4}$/.test(entry))
+        throw new RangeError(`pools: "${entry}" is not MARKET:LOTS[:FEE_PPM[:COLLECT_MS[:FEED]]]`);
+      const [market = 0, lots = 0, feePpm = 0, collectMs = COLLECT_MS.default, feed] = entry.split(":").map(Number);
+      return { market, lots, feePpm, collectMs, ...(feed !== undefined && { feed }) };
     });
 }

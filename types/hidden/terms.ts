@@ -22,6 +22,11 @@ export const AUCTION_LEVELS = 2 * AUCTION_PRICES;
 export const AUCTION_STEP_PPM = 500;
 export const AUCTION_ORDERS_MIN = 4;
 export const LEVEL_LOTS_MAX = 2 ** 10 - 1;
+/** HO30: an order of a midpoint pool has lots to buy, and lots to sell. */
+export const MIDPOINT_LEVELS = 2;
+export const MIDPOINT_LOTS_MAX = 2 ** 16 - 1;
+/** HO31: an auction crosses only within so many percent of the index at its beginning. */
+export const COLLAR_PERCENT = 1;
 export const COLLECT_MS = { default: 10_000, min: 1_000, max: 3_600_000 } as const;
 /** A pool keeps the results of so many auctions that had orders. */
 export const RESULTS_KEPT = 64;
@@ -36,9 +41,11 @@ export const PERCENT = { centre: 1, discount: 2, lapse: 4, renewal: 7 } as const
 /** PM3: no band lapses for this dispute time after v has left an edge. */
 export const GRACE_MS = 5_000;
 export const TAKEOVER_POSITIONS_MAX = 8;
+/** HO37: in one pool. A takeover leaves one claim on an account without a position, and a wind-up fewer than it closes positions. */
+export const CLAIMS_MAX = POOL_ACCOUNTS_MAX;
 
 /** HO9: the nominal time that a proof takes to verify. */
-export const PROOF_MS = { withdrawal: 35, band: 65, order: 135, deal: 135 } as const;
+export const PROOF_MS = { withdrawal: 35, band: 65, order: 135, orderAtMid: 75, deal: 135 } as const;
 export const BUCKET = { msPerSecond: 300, capacityMs: 4_500, reserveMs: 1_500, reserveEveryMs: 30_000, exemptEveryMs: 60_000 } as const;
 
 const PPM = 1_000_000n;
@@ -76,7 +83,7 @@ export interface Valuation {
 export const isNearEdge = ({ low, high }: Edges, { value, lotValue }: Valuation, percent: number): boolean =>
   Math.min(value - low, high - value) <= percentOf(lotValue, percent);
 
-/** PM4: the worst price for the owner of a position of so many lots, negative if short. A taker may offer a better one inside the band. */
+/** PM4: the worst price for the owner of a position of so many lots, negative if short. A taker may offer a better one. */
 export function takeoverPriceOf(lots: number, { low, high }: Edges, { value, lotValue }: Valuation): number {
   const discount = percentOf(lotValue, PERCENT.discount);
   return lots > 0 ? Math.max(value - discount, low, 0) : Math.min(value + discount, high);
@@ -105,6 +112,24 @@ export interface LotTerms {
 /** HO5: the most that a lot bought at each price costs. */
 export const buyCostsOf = (ladder: Ladder, terms: LotTerms): bigint[] =>
   pricesOf(ladder).map((price) => -factorsOf(terms, { price, isSell: false, filled: 1, total: 1 }).cash);
+
+/** HO31: the prices, in ticks, between which a midpoint auction may cross. */
+export function collarAround(mid: number): Edges {
+  const radius = percentOf(mid, COLLAR_PERCENT);
+  return { low: mid - radius, high: mid + radius };
+}
+
+/** What an auction's arithmetic needs of its pool. With `hasIndex` it is a midpoint pool. */
+export type AuctionTerms = LotTerms & { readonly hasIndex: boolean };
+
+/** The prices at which an auction around this mid may trade. An order has lots to buy at each, then lots to sell at each. */
+export const auctionPricesOf = ({ hasIndex }: AuctionTerms, mid: number): number[] => (hasIndex ? [mid] : pricesOf(ladderAround(mid)));
+
+/** HO5, HO31: the most that a lot of each level to buy costs. */
+export function orderCostsOf(terms: AuctionTerms, mid: number): bigint[] {
+  if (!terms.hasIndex) return buyCostsOf(ladderAround(mid), terms);
+  return [-factorsOf(terms, { price: collarAround(mid).high, isSell: false, filled: 1, total: 1 }).cash];
+}
 
 /** HO7: the grains that each lot of a level adds to its account. One of the two is negative. */
 export interface Factors {

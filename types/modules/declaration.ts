@@ -99,6 +99,8 @@ export interface ModuleApi {
   readonly queries: Named<QueryApi>;
   readonly legacy: LegacyPlacement | undefined;
   readonly costs: Costs;
+  /** CL14: earlier versions to which this one only appends, so that a client with this declaration can use them too. */
+  readonly includes?: readonly ModuleApi[];
   /** What validators must agree on, for the declaration's hash. Queries and the wording of errors are not part of it. */
   readonly bytes: Uint8Array;
 }

@@ -16,28 +16,42 @@ import { addMarginCommands } from "./margin.ts";
 import { addSigned, explained, limitsOf, type Options, POOL, walletOf } from "./options.ts";
 import { describeAccount, describeChange, describePool, describePools } from "./text.ts";
 
+interface OpenOptions extends Options {
+  readonly feed?: string;
+  readonly lot: string;
+  readonly tradingFee?: string;
+  readonly collect?: string;
+}
+
 export const commands: ModuleCommands = {
   planDefaults: ({ amountOf }) => ({ accountFee: amountOf(0) }),
   add(program) {
-    const parent = program.command("hidden").description("trade with hidden orders, balances and positions").helpGroup(HELP_GROUPS.trading);
+    const parent = program.command("hidden").description("trade in hidden auctions and with private margin").helpGroup(HELP_GROUPS.trading);
     addOwnerCommands(parent);
     addMarginCommands(parent);
     addVenueCommands(parent);
   },
   planDraft: async () => ({ accountFee: null, patienceMs: PATIENCE_MS, pools: "" }),
   examples: {
-    hidden: ["hidden show", "hidden move ETH/USD in 500 USD --from 1", "hidden order ETH/USD buy 2 10.01 --from 1"],
+    hidden: ["hidden show", "hidden move ETH/USD in 500 USD --from 1", "hidden order ETH/USD buy 2 10.2 --from 1"],
     "hidden show": ["hidden show", "hidden show ETH/USD --from 1"],
     "hidden move": ["hidden move ETH/USD in 500 USD --from 1", "hidden move ETH/USD out all ETH --from 1"],
-    "hidden order": ["hidden order ETH/USD buy 2 10.01 --wait --from 1", "hidden order 1 buy 2 9.99 sell 2 10.01 --from 1"],
+    "hidden order": ["hidden order ETH/USD buy 2 10.2 --wait --from 1", "hidden order 1 buy 2 9.99 sell 2 10.01 --from 1"],
     "hidden close": ["hidden close ETH/USD --from 1"],
     "hidden deal": [
       "hidden deal BTC-PERP buy 0.5 60000 --to 2 --out offer.json --from 1",
       "hidden deal BTC-PERP sell 0.5 60000 --offer offer.json --from 2",
     ],
     "hidden take": ["hidden take BTC-PERP --from 3"],
-    "hidden keep": ["hidden keep BTC-PERP --from 1", "hidden keep BTC-PERP --once --rate 50% --from 1"],
-    "hidden open": ["hidden open ETH/USD --lot 0.1 --trading-fee 0.05% --from 0", "hidden open BTC-PERP --lot 0.001 --from 0"],
+    "hidden keep": [
+      "hidden keep BTC-PERP --rate 20% --from 1",
+      "hidden keep BTC-PERP --take --advance-max 500 --from 3",
+      "hidden keep BTC-PERP --once --rate 50% --from 1",
+    ],
+    "hidden open": [
+      "hidden open ETH/USD --feed ETH/USD --lot 0.1 --trading-fee 0.05% --from 0",
+      "hidden open BTC-PERP --lot 0.001 --from 0",
+    ],
     "hidden retire": ["hidden retire 1 --from 0"],
   },
 };
@@ -58,9 +72,9 @@ function addOwnerCommands(parent: Command): void {
       const moved = await explained((await walletOf(options)).move({ pool, direction, amount, asset, prove: false }));
       report(options, moved, `moved ${moved.amount} ${direction}`, { amount: moved.amount });
     });
-  addSigned(parent, "order", "send an encrypted order to the pool's auction; it cannot be cancelled")
+  addSigned(parent, "order", "send an encrypted order to the pool's hidden auction; it cannot be cancelled")
     .argument(...POOL)
-    .argument("[limits...]", "side, size and worst price, once or several times; none sends an order that trades nothing")
+    .argument("[limits...]", "side, size and worst price, once or several times; in a ladder pool, none sends an order that trades nothing")
     .option("--wait", "wait for the auction's end, and show your fill")
     .action(order);
   addSigned(parent, "close", "close your empty account, which frees its place in the pool")
@@ -71,21 +85,21 @@ function addOwnerCommands(parent: Command): void {
 }
 
 function addVenueCommands(parent: Command): void {
-  addSigned(parent, "open", "for the venue: open a pool, with auctions for a spot market and with margin for a perpetual")
+  addSigned(parent, "open", "for the venue: open a pool, with hidden auctions for a spot market and with margin for a perpetual")
     .argument("<market>", "a symbol such as ETH/USD or BTC-PERP, or a number")
-    .requiredOption("--lot <size>", "the step of sizes, a multiple of the market's; an order has up to 1,023 at one price")
+    .option("--feed <symbol>", "cross at this feed's index, and open only two sums (default: a ladder of 8 prices, all opened)")
+    .requiredOption(
+      "--lot <size>",
+      "the step of sizes, a multiple of the market's; an order has up to 65,535, or 1,023 at a ladder's price",
+    )
     .option("--trading-fee <percent>", "of each fill in an auction, up to 1% (default: 0%)")
     .option("--collect <time>", "how long an auction collects orders (default: 10s)")
-    .action(
-      async (market: string, options: Options & { readonly lot: string; readonly tradingFee?: string; readonly collect?: string }) => {
-        const { lot, tradingFee, collect = `${COLLECT_MS.default}ms` } = options;
-        const collectMs = Math.ceil(
-          durationOf(collect, { name: "--collect", plainUnit: "s", minMs: COLLECT_MS.min, maxMs: COLLECT_MS.max }),
-        );
-        const opened = await explained((await walletOf(options)).open({ market, lot, tradingFee, collectMs, prove: false }));
-        reportGoverned(options, opened, ["opened", "opening"], `a hidden pool for ${market}`);
-      },
-    );
+    .action(async (market: string, options: OpenOptions) => {
+      const { feed, lot, tradingFee, collect = `${COLLECT_MS.default}ms` } = options;
+      const collectMs = Math.ceil(durationOf(collect, { name: "--collect", plainUnit: "s", minMs: COLLECT_MS.min, maxMs: COLLECT_MS.max }));
+      const opened = await explained((await walletOf(options)).open({ market, feed, lot, tradingFee, collectMs, prove: false }));
+      reportGoverned(options, opened, ["opened", "opening"], `a hidden pool for ${market}`);
+    });
   addSigned(parent, "retire", "for the venue: end a pool's trading for good, and close its positions; it then only pays out")
     .argument(...POOL)
     .action(async (pool: string, options: Options) => {

@@ -23,6 +23,11 @@ interface DealOptions extends Options {
   readonly offer?: string;
 }
 
+const ADVANCE_MAX = [
+  "--advance-max <amount>",
+  "the most to pay in all beyond the market's price, for positions that hold the pool; solvent owners repay it (default: a lot's value)",
+] as const;
+
 export function addMarginCommands(parent: Command): void {
   addSigned(parent, "deal", "offer a hidden trade to another account of a margin pool, or accept its offer")
     .argument(...POOL)
@@ -41,17 +46,20 @@ export function addMarginCommands(parent: Command): void {
     .argument(...POOL)
     .argument("[accounts...]", "take these, even at a loss; default: all that you cover and that bring a discount")
     .option(...RATE)
+    .option(...ADVANCE_MAX)
     .action(async (pool: string, accounts: readonly string[], options: Options) => {
       const named = await Promise.all(accounts.map((text) => resolveAccount(text, { name: "the account", node: options.node })));
+      const { rate, advanceMax } = options;
       const owners = named.length === 0 ? undefined : named;
-      const taken = await explained((await walletOf(options)).take({ pool, owners, rate: options.rate, prove: false }));
+      const taken = await explained((await walletOf(options)).take({ pool, owners, rate, advanceMax, prove: false }));
       report(options, taken, describePositions(taken.positions), { positions: taken.positions });
     });
   addSigned(parent, "keep", "renew your band whenever the price nears an edge, until SIGINT or SIGTERM")
     .argument(...POOL)
     .option("--take", "also take over opened positions")
+    .option(...ADVANCE_MAX)
     .option("--once", "renew now, and end")
-    .option(RATE[0], "with --once: the new margin rate, 10%, 20% or 50%")
+    .option(RATE[0], "renew only at 10%, 20% or 50% (default: as it is, or lower if need be, which shows that your position has lost)")
     .action(keep);
 }
 
@@ -90,8 +98,9 @@ async function readOffer(path: string): Promise<HiddenOffer> {
 }
 
 async function keep(pool: string, options: Options & { readonly take?: true; readonly once?: true }): Promise<void> {
-  const { take, once, rate, json } = options;
-  if (once === true ? take === true : rate !== undefined) throw usageFailure("--rate goes with --once, and --take without it");
+  const { take, once, rate, advanceMax, json } = options;
+  if (once === true && take === true) throw usageFailure("--take goes without --once");
+  if (advanceMax !== undefined && take !== true) throw usageFailure("--advance-max goes with --take");
   const wallet = await walletOf(options);
   if (once === true) {
     const renewed = await explained(wallet.renew({ pool, rate, prove: false }));
@@ -107,7 +116,7 @@ async function keep(pool: string, options: Options & { readonly take?: true; rea
   process.once("SIGINT", stop).once("SIGTERM", stop);
   try {
     if (json !== true) process.stdout.write(`Watching pool ${pool}\n`);
-    await explained(wallet.keep({ pool, take, onEvent, signal: ending.signal }));
+    await explained(wallet.keep({ pool, take, rate, advanceMax, onEvent, signal: ending.signal }));
     if (!ending.signal.aborted && json !== true) process.stdout.write("The pool is retired, and only pays out.\n");
   } finally {
     process.off("SIGINT", stop).off("SIGTERM", stop);

@@ -11,6 +11,7 @@ import { hidden as api } from "../api.ts";
 
 export interface Options extends SignerChoice, TrustChoice, JsonChoice {
   readonly rate?: string | undefined;
+  readonly advanceMax?: string | undefined;
 }
 
 export const POOL = ["<pool>", "its number, or its market, such as ETH/USD"] as const;

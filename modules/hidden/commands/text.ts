@@ -6,11 +6,12 @@ import { table, timeOf } from "../../margin/commands/text.ts";
 const RESULTS_SHOWN = 5;
 
 export function describePools(pools: readonly HiddenPoolView[]): string {
-  if (pools.length === 0) return "The chain has no hidden pool. The venue opens one with: sealstone hidden open ETH/USD --lot 0.1";
+  if (pools.length === 0)
+    return "The chain has no hidden pool. The venue opens one with: sealstone hidden open ETH/USD --feed ETH/USD --lot 0.1";
   const rows = pools.map((each) => [
     each.pool,
     each.market,
-    each.kind,
+    each.pricing === "midpoint" ? "midpoint auction" : each.kind,
     each.status,
     each.lot,
     each.fee,
@@ -34,6 +35,7 @@ export function describeAccount(account: HiddenAccountView | undefined): string 
   return [
     `${held}.`,
     ...(band === undefined ? [] : [`Your band is ${band.low} to ${band.high} (${band.rate}).`]),
+    ...(band === undefined && cash.startsWith("-") ? ["Your last position lost more than the account had."] : []),
     ...(status === "lapsed" || status === "opened" ? ["It has lapsed: move money in if needed, and run `sealstone hidden keep`."] : []),
     ...order.map((limit) => `You ${limit.side} up to ${limit.size} ${base} at ${limit.price} in this auction.`),
     ...(account.change === undefined ? [] : [describeChange(account)]),
@@ -56,12 +58,19 @@ export function describeEvent(event: HiddenKeeperEvent): string {
   return `Block ${event.height}: ${event.type === "renewed" ? `renewed the band at ${event.rate}` : describePositions(event.positions)}`;
 }
 
-function auctionLines({ auction, results, status }: HiddenPoolDetails): string[] {
+function auctionLines({ auction, results, status, pricing, feed }: HiddenPoolDetails): string[] {
   const state = auction?.isClosed === true ? "is being opened" : `closes at ${timeOf(auction?.closesAtMs ?? 0)}`;
+  const [needed, prices] =
+    pricing === "midpoint"
+      ? [
+          `the feed ${feed} needs a valid index, and the market must be open`,
+          `It crosses at the index of ${feed}: ${auction?.prices.join(" to ")}`,
+        ]
+      : ["the market's book needs a bid and an ask", `Its prices: ${auction?.prices.join(" ")}`];
   const running =
     auction === undefined
-      ? ["No auction runs: the market's book needs a bid and an ask."]
-      : [`Auction ${auction.number} has ${auction.orders} orders, and ${state}.`, `Its prices: ${auction.prices.join(" ")}`];
+      ? [`No auction runs: ${needed}.`]
+      : [`Auction ${auction.number} has ${auction.orders} orders, and ${state}.`, prices];
   const rows = results.slice(0, RESULTS_SHOWN).map((each) => [each.number, each.outcome, each.orders, each.price, each.volume]);
   return [
     ...(status === "retired" ? [] : running),
@@ -69,10 +78,11 @@ function auctionLines({ auction, results, status }: HiddenPoolDetails): string[]
   ];
 }
 
-function marginLines({ mark, members }: HiddenPoolDetails): string[] {
+function marginLines({ mark, members, claims, quote }: HiddenPoolDetails): string[] {
   const rows = members.map(({ owner, status, band, openedSize }) => [owner, status, band?.low, band?.high, openedSize ?? "hidden"]);
   return [
     ...(mark === undefined ? [] : [`The mark is ${mark}.`]),
     ...(rows.length === 0 ? [] : [table(["account", "status", "low", "high", "size"], rows, 2)]),
+    ...claims.map(({ debtor, creditor, amount }) => `${creditor} gets ${amount} ${quote} once ${debtor} proves that it is solvent.`),
   ];
 }

@@ -109,7 +109,7 @@ function Forms({
       ) : (
         <form class="fields" onSubmit={order}>
           <Field label={`Hidden size (${base.symbol})`} name="size" />
-          <Field label="Hidden limit" name="price" />
+          <Field label={stored.hasIndex ? "Worst price, beyond the range" : "Hidden limit"} name="price" />
           <Buttons verbs={["Buy", "Sell"]} />
         </form>
       )}

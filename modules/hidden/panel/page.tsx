@@ -23,6 +23,7 @@ interface PoolProps {
 const readPools = t.object(hidden.queries.poolsFrom.output).read;
 const readPool = t.object(hidden.queries.poolOf.output).read;
 const readResults = t.object(hidden.queries.resultsOf.output).read;
+const readDetails = t.object(hidden.queries.detailsOf.output).read;
 const readStatus = t.object(hidden.queries.status.output).read;
 const [POOLS_SHOWN, RESULTS_SHOWN] = [32, 8];
 const OUTCOMES = { settled: "Settled", tooFewOrders: "Too few orders", notOpened: "Not opened", retired: "Pool retired" } as const;
@@ -71,12 +72,15 @@ function Pool({ node, market, stored }: PoolProps) {
     [`${view.base} of all accounts`, grouped(view.size)],
     ["Orders in this auction", auction?.orders ?? "–"],
     ["Closes in", auction === undefined ? "–" : auction.isClosed ? "Opening" : `${seconds} s`],
-    ["Prices", auction === undefined ? "–" : `${auction.prices[0]} to ${auction.prices.at(-1)}`],
+    [
+      view.pricing === "midpoint" ? "Crosses at the index" : "Prices",
+      auction === undefined ? "–" : [...new Set([auction.prices[0], auction.prices.at(-1)])].join(" to "),
+    ],
   ] as const;
   return (
     <section class="panel" aria-label={`Pool ${view.pool}`}>
       <h2>
-        {view.market}: {view.kind === "auction" ? "auctions of encrypted orders" : "private margin"}, {view.status}
+        {view.market}: {view.pricing === undefined ? "private margin" : `hidden auction (${view.pricing})`}, {view.status}
       </h2>
       <Figures
         figures={[
@@ -85,7 +89,11 @@ function Pool({ node, market, stored }: PoolProps) {
           ...(view.kind === "auction" ? ofAuction : ([["Mark", orDash(view.mark)]] as const)),
         ]}
       />
-      {view.kind === "auction" && <Results node={node} market={market} stored={stored} />}
+      {view.kind === "auction" ? (
+        <Results node={node} market={market} stored={stored} />
+      ) : (
+        <Claims node={node} market={market} stored={stored} />
+      )}
     </section>
   );
 }
@@ -114,6 +122,18 @@ function Results({ node, market, stored }: PoolProps) {
       )}
     </>
   );
+}
+
+/** Only a position that was closed leaves a claim. Version 1 has neither claims nor this query. */
+function Claims({ node, market, stored }: PoolProps) {
+  const hasClosed = stored.members.some(({ change }) => change === "closed");
+  const details = useQuery(node, hasClosed ? `hidden/queries/detailsOf?pool=${stored.pool}` : undefined, readDetails);
+  const rows = (details ? views.claimViewsOf(market, details) : []).map(({ debtor, creditor, amount }) => [
+    shortHash(debtor),
+    shortHash(creditor),
+    moneyIn(market.quote, amount),
+  ]);
+  return rows.length === 0 ? null : <Table title="Losses beyond a band, not yet repaid" heads="Debtor|Creditor|Amount" rows={rows} />;
 }
 
 function Members({ market, stored }: Omit<PoolProps, "node">) {

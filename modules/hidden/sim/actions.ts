@@ -3,15 +3,7 @@
 import type { Stream } from "../../../simulator/trace/streams.ts";
 import type { HiddenInput } from "../../../types/hidden/hidden.ts";
 import { changeOf, POINT_BYTES } from "../../../types/hidden/lists.ts";
-import {
-  AUCTION_LEVELS,
-  AUCTION_PRICES,
-  edgesOf,
-  type Factors,
-  isNearEdge,
-  PERCENT,
-  takeoverPriceOf,
-} from "../../../types/hidden/terms.ts";
+import { AUCTION_PRICES, edgesOf, type Factors, isNearEdge, PERCENT, takeoverPriceOf } from "../../../types/hidden/terms.ts";
 import type { Layout } from "../../../types/modules/declaration.ts";
 import { encodePayload } from "../../../types/modules/layout.ts";
 import { encodeLongOperation } from "../../../types/modules/long_operation.ts";
@@ -65,6 +57,8 @@ export class Crowd {
   #leave(owner: Owner): Action | undefined {
     if (owner.member === undefined) return undefined;
     const asset = (["size", "cash"] as const).find((each) => owner.held[each].amount > 0n);
+    // HO37: a debtor that has lost more than it had tries too.
+    if (owner.held.cash.amount < 0n) return markedFalse(["withdraw", owner.withdraw("cash", 1)]);
     return asset === undefined ? ["close", owner.close()] : ["withdraw", owner.withdraw(asset, Number(owner.held[asset].amount))];
   }
 
@@ -80,18 +74,19 @@ export class Crowd {
     }
     if (cash < 4 * cost) return ["deposit", owner.deposit("cash", stream.between(40, 90) * cost)];
     if (size < 4 * pool.lot) return ["deposit", owner.deposit("size", stream.between(40, 90) * pool.lot)];
-    if (pool.auction?.isClosed === true)
+    if (pool.auction?.isClosed === true || (pool.hasIndex && pool.timeMs >= (pool.auction?.closesAtMs ?? 0)))
       return stream.chance(0.3) ? ["withdraw", owner.withdraw("size", stream.between(1, pool.lot))] : undefined;
-    const lots = new Array<number>(AUCTION_LEVELS).fill(0);
-    const [buy, sell] = [stream.between(2, AUCTION_PRICES - 1), AUCTION_PRICES + stream.between(0, 5)];
+    const name = pool.hasIndex ? "orderAtMid" : "order";
+    const lots = new Array<number>(2 * costs.length).fill(0);
+    const [buy, sell] = pool.hasIndex ? [0, 1] : [stream.between(2, AUCTION_PRICES - 1), AUCTION_PRICES + stream.between(0, 5)];
     lots[buy] = stream.chance(0.6) ? stream.between(1, Math.min(60, Math.floor(cash / cost))) : 0;
     lots[sell] = stream.chance(0.6) ? stream.between(1, Math.min(60, Math.floor(size / pool.lot))) : 0;
-    if (!isCheating) return ["order", owner.order(lots)];
+    if (!isCheating) return [name, owner.order(lots)];
     const cheats = [
-      (): Action => ["order", owner.order(lots.with(buy, Math.floor(cash / (costs[buy] as number)) + 1))],
-      (): Action => ["order", owner.order(lots.with(sell, Math.floor(size / pool.lot) + 1))],
-      (): Action => ["order", owner.order(lots.with(0, -1))],
-      (): Action => ["order", owner.order(lots, replacePoint)],
+      (): Action => [name, owner.order(lots.with(buy, Math.floor(cash / (costs[buy] as number)) + 1))],
+      (): Action => [name, owner.order(lots.with(sell, Math.floor(size / pool.lot) + 1))],
+      (): Action => [name, owner.order(lots.with(0, -1))],
+      (): Action => [name, owner.order(lots, replacePoint)],
       (): Action => ["withdraw", owner.withdraw("cash", cash + 1)],
       (): Action => withOldProof(owner, this.#tools, (each) => ["withdraw", each.withdraw("cash", 1)]),
     ];
@@ -112,8 +107,8 @@ export class Crowd {
       const price = takeoverPriceOf(lots, its, pool) + (stream.chance(0.5) ? Math.sign(lots) * Math.floor(pool.lotValue / 200) : 0);
       return [{ owner: id, lots, price }];
     });
-    // Nobody buys at an edge that the mark has left far behind.
-    const isWorth = Math.abs(pool.value - pool.lotValue) < pool.lotValue / 8;
+    // Few buy at an edge that the mark has left far behind.
+    const isWorth = Math.abs(pool.value - pool.lotValue) < pool.lotValue / 8 || stream.chance(0.1);
     if (positions.length > 0 && isWorth && covers(owner, changeOf(positions), 20)) return ["take", owner.take(positions, 20)];
     const grains = stream.between(1, pool.lotValue);
     if (stream.chance(0.15) && covers(owner, { size: 0n, cash: -BigInt(grains) }, 10)) return ["withdraw", owner.withdraw("cash", grains)];

@@ -2,7 +2,7 @@
 
 import type { Values } from "../../../types/modules/declaration.ts";
 import { hidden } from "../api.ts";
-import { check } from "./model.ts";
+import { check } from "./rules.ts";
 
 /** `bucketMs` is what the block has left, so no operation of it found less. */
 interface AfterBlock {

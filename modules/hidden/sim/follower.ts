@@ -13,8 +13,11 @@ import { moduleAccountOf } from "../../../types/modules/table_layout.ts";
 import { signedTransactionCodec } from "../../../types/transactions/transaction.ts";
 import { hidden } from "../api.ts";
 import { PlainBudget } from "./budget.ts";
-import { BrokenRule, check, type PlainAccount, PlainPool, percent } from "./model.ts";
+import { type PlainAccount, PlainPool } from "./model.ts";
 import { decodeNote, holdingsOf } from "./notes.ts";
+import { isBeyond } from "./plain_claims.ts";
+import { checkCrossing } from "./plain_index.ts";
+import { BrokenRule, check, percent } from "./rules.ts";
 import { eventsOf, type MemberView, type PoolView, query, type Tables, tablesOf } from "./views.ts";
 
 const HOOK_WORK = 16_384;
@@ -41,6 +44,9 @@ export class HiddenFollower implements Follower {
   /** By pool, the sharing of the key in which it last requested an opening. */
   readonly #requestedIn = new Map<number, number | undefined>();
 
+  /** By midpoint pool, the mid of its auction before the present block. */
+  readonly #references = new Map<number, number>();
+
   constructor(ledger: Ledger) {
     this.#ledger = ledger;
   }
@@ -64,6 +70,8 @@ export class HiddenFollower implements Follower {
     const viewOf = (pool: number): PoolView =>
       views.get(pool) ?? (views.set(pool, query(this.#ledger, "poolOf", { pool }) as PoolView).get(pool) as PoolView);
     for (const [pool, plain] of this.#pools) plain.followValue(tables.pools.get({ pool }), disputeTimeOf(tables.clock));
+    this.#followHolds(tables);
+    const hasSlowTakeovers = this.#ledger.query("changesAt", block.height).slowTakeovers;
     const sharing = tables.keys.get({ id: 0 })?.sharing;
     for (const event of eventsOf(result)) {
       this.#count([event.name, "outcome" in event ? event.outcome : "reason" in event ? event.reason : ""].join(" ").trim());
@@ -73,17 +81,33 @@ export class HiddenFollower implements Follower {
       if (event.name === "requested") this.#requestedIn.set(pool, sharing);
       if (event.name === "auctionEnded" && event.outcome === "settled" && this.#requestedIn.get(pool) !== sharing)
         this.#count("settledInLaterSharing");
+      if (event.name === "requested" && viewOf(pool).kind === "auction" && viewOf(pool).hasIndex) {
+        checkCrossing(this.#ledger, tables, { pool: viewOf(pool), reference: this.#references.get(pool) ?? 0 });
+        this.#count("crossed");
+      }
       const midOf = (number: number): number => tables.results.get({ pool, number })?.mid ?? 0;
-      this.#pools.get(pool)?.apply(event, { pool: viewOf(pool), input: inputs.get(event.transaction) ?? {}, midOf });
+      this.#pools.get(pool)?.apply(event, { pool: viewOf(pool), input: inputs.get(event.transaction) ?? {}, midOf, hasSlowTakeovers });
     }
     for (const [pool, plain] of this.#pools) {
       const { value, lotValue } = tables.pools.get({ pool }) ?? {};
       const valuation = `${value} ${lotValue} ${plain.isInGrace}`;
       if (views.has(pool) || this.#values.get(pool) !== valuation) this.#checkPool(viewOf(pool), plain);
       this.#values.set(pool, valuation);
+      this.#references.set(pool, tables.auctions.get({ pool })?.mid ?? 0);
     }
     this.#checkRequests(tables);
     if (views.size > 0) this.#checkMoney(tables);
+  }
+
+  /** A pool that retires in this block has lost its row, so the model keeps the last one. */
+  #followHolds({ live, clock }: Tables): void {
+    const { patienceMs = 0 } = query(this.#ledger, "status", {}) ?? {};
+    for (const [pool, plain] of this.#pools) {
+      const row = live.get({ pool });
+      // Version 1 has no target.
+      if (row !== undefined) plain.hold = row.target > 0 ? row : undefined;
+      plain.isLate = disputeTimeOf(clock) - (plain.hold?.sinceMs ?? 0) >= patienceMs;
+    }
   }
 
   /** By transaction. An owner's note says whether its proof should hold. */
@@ -109,25 +133,26 @@ export class HiddenFollower implements Follower {
     return inputs;
   }
 
-  #checkPool(pool: PoolView, { accounts, isInGrace }: PlainPool): void {
+  #checkPool(pool: PoolView, { accounts, isInGrace, claims, hold }: PlainPool): void {
     check(
       pool.members.length === accounts.size && pool.accounts === accounts.size,
       `HO1: pool ${pool.pool} has other accounts than the model`,
     );
     // HO14: a pool that waits for the hooks' work is paused.
     const isWaiting = !pool.hasIndex && (this.#ledger.query("work").hooks[hidden.name] ?? 0) >= HOOK_WORK;
-    for (const member of pool.members) this.#checkAccount(pool, member, accounts.get(member.owner) as PlainAccount);
-    for (const { owner, status, band } of isInGrace || isWaiting ? [] : pool.members) {
+    for (const member of pool.members)
+      this.#checkAccount(pool, member, accounts.get(member.owner) as PlainAccount, claims.owedBy(member.owner));
+    for (const { owner, status, band } of isInGrace || isWaiting || hold?.isWindingUp === true ? [] : pool.members) {
       const isFar = band === null || Math.min(pool.value - band.low, band.high - pool.value) > percent(pool, 4);
       check(status !== "free" || isFar, `PM3: ${owner} in pool ${pool.pool} should have lapsed`);
     }
     for (const asset of ["size", "cash"] as const) {
-      const sum = [...accounts.values()].reduce((all, account) => all + account[asset], 0n);
+      const sum = [...accounts.values()].reduce((all, account) => all + account[asset], asset === "cash" ? claims.total : 0n);
       check(sum === BigInt(pool[`${asset}Held`]), `HO1: the ${asset} of pool ${pool.pool} adds up to ${sum}, not ${pool[`${asset}Held`]}`);
     }
   }
 
-  #checkAccount(pool: PoolView, member: MemberView, { size, cash, band, status }: PlainAccount): void {
+  #checkAccount(pool: PoolView, member: MemberView, { size, cash, band, status }: PlainAccount, owed: bigint): void {
     const name = `${member.owner} in pool ${pool.pool}`;
     check(
       member.status === status && member.band?.low === band?.low && member.band?.high === band?.high,
@@ -140,13 +165,15 @@ export class HiddenFollower implements Follower {
       check(opens("size", size) && opens("cash", cash), `HO1: ${name} does not hold the model's amounts`);
       this.#checked.add(member.version);
     }
-    if (band === undefined) return check(cash >= 0n && (pool.kind === "margin" ? size === 0n : size >= 0n), `HO2: ${name} is overdrawn`);
+    if (band === undefined)
+      return check(cash + owed >= 0n && (pool.kind === "margin" ? size === 0n : size >= 0n), `HO2: ${name} is overdrawn`);
+    check(owed === 0n, `HO37: ${name} has proved that it is solvent, and has not repaid`);
     const distance = Math.min(pool.value - band.low, band.high - pool.value);
     check(
       [band.low, band.high].every((edge) => cash + size * BigInt(edge) >= 0n),
       `PM2: ${name} is not solvent across its band`,
     );
-    check(distance >= 0, `PM5: v has left the band of ${name}`);
+    check(distance >= 0 || (status === "opened" && !isBeyond({ size, band }, pool.value)), `PM5: v has left the band of ${name}`);
   }
 
   #checkRequests({ requests }: Tables): void {

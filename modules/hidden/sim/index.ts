@@ -8,7 +8,7 @@ import { hidden } from "../api.ts";
 import { compareHidden } from "./comparison.ts";
 import { HiddenFollower } from "./follower.ts";
 import { MUTANTS } from "./mutants.ts";
-import { openAndRetire } from "./scripts.ts";
+import { openAndRetire, openMidpoint } from "./scripts.ts";
 import { stateWithTokens } from "./tokens.ts";
 import { combinedParametersOf, HiddenTraffic, hiddenGenesis, PARAMETERS } from "./traffic.ts";
 
@@ -23,7 +23,7 @@ export const sim: ModuleSim = {
   createFollower: ({ ledger }) => new HiddenFollower(ledger),
   extendSeed: withSealing,
   directory: import.meta.dirname,
-  scripts: (context) => [openAndRetire(context)],
+  scripts: (context) => [openMidpoint(context), openAndRetire(context)],
   mutants: MUTANTS,
   mutationCase,
 };

@@ -1,11 +1,13 @@
 /** HO13: a pool in the clear. It follows the chain's events with the secrets of the notes, and says which rule an event has broken. */
 
 import { addPoints, splitCiphertext, subtractPoints } from "../../../crypto/hidden/commitments.ts";
-import type { HiddenInput } from "../../../types/hidden/hidden.ts";
+import type { HiddenInput, HoldRecord } from "../../../types/hidden/hidden.ts";
 import type { Band, Edges } from "../../../types/hidden/terms.ts";
 import type { Values } from "../../../types/modules/declaration.ts";
 import { decodeNote, type Note } from "./notes.ts";
 import { lotAt, runPlainAuction } from "./plain_auction.ts";
+import { type Closing, isBeyond, PlainClaims } from "./plain_claims.ts";
+import { check, percent } from "./rules.ts";
 import type { HiddenEvent, MemberView, PoolView } from "./views.ts";
 
 export interface PlainAccount {
@@ -31,18 +33,13 @@ export interface Surroundings {
   /** The arguments of the event's operation, if that was open and alone. */
   readonly input: Values;
   readonly midOf: (auction: number) => number;
+  /** HO28. */
+  readonly hasSlowTakeovers: boolean;
 }
 
 type EventOf<Name> = Extract<HiddenEvent, { readonly name: Name }>;
 
-export class BrokenRule extends Error {}
-
-export function check(isKept: boolean, rule: string): asserts isKept {
-  if (!isKept) throw new BrokenRule(rule);
-}
-
 const NO_POINT = new Uint8Array(32);
-export const percent = ({ lotValue }: Pick<Band, "lotValue">, rate: number): number => Math.ceil((lotValue * rate) / 100);
 
 export class PlainPool {
   readonly accounts = new Map<string, PlainAccount>();
@@ -50,6 +47,14 @@ export class PlainPool {
   readonly asked = new Map<number, PlainSums>();
   /** PM3: v has left an edge less than 5 s ago. */
   isInGrace = false;
+  /** HO36: the wind-up has waited for `patienceMs`. */
+  isLate = false;
+  readonly claims = new PlainClaims();
+  /** HO34: as the pool's last block has left it. */
+  hold: HoldRecord | undefined;
+  /** The accounts that lapsed only for the wind-up, and the prices of `closedApart`. */
+  readonly #lapsedLate = new Set<string>();
+  readonly #closedAt = new Map<string, number>();
   #isLive = true;
   #heldAt: number | undefined;
   #releasedMs = Number.NEGATIVE_INFINITY;
@@ -81,7 +86,7 @@ export class PlainPool {
       case "renewed":
         return void Object.assign(this.#account(event.owner), {
           status: "free",
-          band: bandOf(around.input as unknown as Band, around.pool),
+          band: slowBandOf(around),
         });
       case "lapsed":
         return this.#lapse(event, around);
@@ -90,12 +95,29 @@ export class PlainPool {
       case "takenOver":
         return this.#take(event, around);
       case "poolRetired":
-        this.#isLive = false;
-        for (const account of this.accounts.values()) if (account.band !== undefined) closeAt(account, event.value);
-        return;
+        return this.#retire(event, around);
+      case "closedApart":
+        return void this.#closedAt.set(event.owner, event.price);
+      case "claimed":
+        return this.claims.add(event);
+      case "repaid": {
+        const { cash = 0n, size = 0n } = this.accounts.get(event.debtor) ?? {};
+        return this.claims.repay(event, cash + size * BigInt(around.pool.value));
+      }
       default:
         return;
     }
+  }
+
+  #retire({ value, reason }: EventOf<"poolRetired">, { pool }: Surroundings): void {
+    this.#isLive = false;
+    const closings = [...this.accounts].flatMap(([owner, { size, band }]): Closing[] =>
+      band === undefined ? [] : [{ owner, size, band, price: this.#closedAt.get(owner) ?? value, hasLapsed: !this.#lapsedLate.has(owner) }],
+    );
+    const isAtMarket = this.hold === undefined || value === this.hold.target;
+    check(isAtMarket || reason !== "heldAtEdge" || this.isLate, "HO36: a pool is wound up at an edge, although its sizes were opened");
+    this.claims.checkWindUp(closings, { value, lotValue: pool.lotValue });
+    for (const { owner, price } of closings) closeAt(this.#account(owner), price);
   }
 
   #account(owner: string): PlainAccount {
@@ -131,12 +153,13 @@ export class PlainPool {
   #order({ owner }: EventOf<"ordered">, { pool, input }: Surroundings): void {
     const account = this.#free(owner);
     const { note, ciphertexts, auction } = input as HiddenInput<"order">;
-    const { lots } = noteOf(note).order;
-    const prices = pool.auction?.number === auction ? pool.auction.prices : [];
+    const lots = noteOf(note).order.lots.slice(0, pool.hasIndex ? 2 : 16);
+    const { number, mid = 0, prices: ladder = [] } = pool.auction ?? {};
+    const prices = number !== auction ? [] : pool.hasIndex ? [mid + Math.ceil(mid / 100)] : ladder;
     const costs = prices.map((price, level) => BigInt(lots[level] ?? 0) * lotAt(pool, { isBuy: true, price, filled: 1, level: 1 }).cash);
     const sold = lots.slice(lots.length / 2).reduce((sum, each) => sum + each, 0);
     check(
-      lots.every((each) => each >= 0 && each < 1_024),
+      lots.every((each) => each >= 0 && each < (pool.hasIndex ? 65_536 : 1_024)),
       "HO5: an order has lots out of range",
     );
     check(
@@ -170,7 +193,9 @@ export class PlainPool {
     if (event.outcome !== "settled") return;
     const mid = midOf(event.auction);
     const step = Math.max(1, Math.round(mid / 2_000));
-    const prices = Array.from({ length: 8 }, (_, index) => Math.max(1, mid - Math.floor(3.5 * step)) + index * step);
+    const prices = pool.hasIndex
+      ? [mid]
+      : Array.from({ length: 8 }, (_, index) => Math.max(1, mid - Math.floor(3.5 * step)) + index * step);
     const { price, volume, changes } = runPlainAuction(orders, { ...pool, prices, mid });
     check(
       price === event.price && volume === event.volume,
@@ -197,12 +222,24 @@ export class PlainPool {
   #lapse({ owner, value }: EventOf<"lapsed">, { pool }: Surroundings): void {
     const account = this.#free(owner);
     const { low = 0, high = 0 } = account.band ?? {};
+    account.status = "lapsed";
+    if (this.hold?.isWindingUp === true) {
+      this.#lapsedLate.add(owner);
+      return this.#checkNeeded({ low, high }, this.hold.target);
+    }
     check(
       account.band !== undefined && Math.min(value - low, high - value) <= percent(pool, 4),
       "PM3: a band has lapsed far from its edges",
     );
     check(!this.isInGrace, "PM3: a band has lapsed before its owner could follow the release of v");
-    account.status = "lapsed";
+  }
+
+  /** HO36: a size inside its band is opened only while the opened winners have fewer lots than the debtors. */
+  #checkNeeded({ low, high }: Edges, target: number): void {
+    const opened = [...this.accounts.values()].flatMap(({ status, size, band }) => (status === "opened" && band ? [{ size, band }] : []));
+    const owed = opened.filter((each) => isBeyond(each, target)).reduce((sum, { size }) => sum + size, 0n);
+    const left = opened.filter(({ size }) => size * owed < 0n).reduce((sum, { size }) => sum + size, owed);
+    check(target < low || target > high || left * owed > 0n, "HO36: a wind-up opens a size that it does not need");
   }
 
   #open({ owner, lots, isShort }: EventOf<"sizeOpened">): void {
@@ -212,17 +249,25 @@ export class PlainPool {
     if (lots === 0) closeAt(account, 0);
   }
 
-  #take({ owner, taker: id, price }: EventOf<"takenOver">, { pool, input }: Surroundings): void {
+  #take({ owner, taker: id, price }: EventOf<"takenOver">, around: Surroundings): void {
+    const { pool } = around;
     const [account, taker] = [this.#account(owner), this.#free(id)];
     const { low = 0, high = 0 } = account.band ?? {};
-    const loss = (account.size > 0n ? 1 : -1) * (pool.value - price);
-    check(account.status === "opened" && loss <= percent(pool, 2) && price >= low && price <= high, `PM4: a takeover at ${price}`);
+    const market = { value: this.hold?.target ?? pool.value, lotValue: pool.lotValue };
+    const closing = { owner, size: account.size, band: { low, high }, price: this.#closedAt.get(owner) ?? price, hasLapsed: true };
+    const loss = (account.size > 0n ? 1 : -1) * (market.value - price);
+    check(account.status === "opened" && loss <= percent(pool, 2) && !isBeyond(closing, price), `PM4: a takeover at ${price}`);
+    check(this.hold?.isWindingUp !== true, "HO36: a takeover during a wind-up");
+    if (isBeyond(closing, market.value)) this.claims.checkDebtor(closing, market, price);
+    else check(closing.price === price, "HO35: an owner inside its band is charged more than the taker pays");
+    this.claims.endStep();
+    this.#closedAt.delete(owner);
     Object.assign(taker, {
       size: taker.size + account.size,
       cash: taker.cash - account.size * BigInt(price),
-      band: bandOf(input as unknown as Band, pool),
+      band: slowBandOf(around),
     });
-    closeAt(account, price);
+    closeAt(account, closing.price);
   }
 }
 
@@ -232,8 +277,13 @@ function noteOf(bytes: Uint8Array): Required<Note> {
   return note;
 }
 
-function bandOf(band: Band, pool: PoolView): Edges {
-  const isCentred = [band.centre - pool.value, band.lotValue - pool.lotValue].every((gap) => Math.abs(gap) <= percent(pool, 1));
+function slowBandOf({ input, pool, hasSlowTakeovers }: Surroundings): Edges {
+  const band = input as unknown as Band;
+  return bandOf(band, pool, hasSlowTakeovers ? band.rate / 2 : 1);
+}
+
+function bandOf(band: Band, pool: PoolView, tolerance = 1): Edges {
+  const isCentred = [band.centre - pool.value, band.lotValue - pool.lotValue].every((gap) => Math.abs(gap) <= percent(pool, tolerance));
   check(isCentred && [10, 20, 50].includes(band.rate), "PM2: a band is not around v");
   return { low: band.centre - percent(band, band.rate), high: band.centre + percent(band, band.rate) };
 }

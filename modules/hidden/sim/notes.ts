@@ -26,7 +26,7 @@ const NO_ORDER = { lots: new Array<number>(AUCTION_LEVELS).fill(0), seed: new Ui
 
 export function encodeNote({ held: { size, cash }, isFalse, order = NO_ORDER, deal }: Note): Uint8Array {
   const integers = encodeIntegers([MARK, Number(isFalse === true), size.amount, cash.amount, deal?.lots ?? 0, deal?.cash ?? 0]);
-  const lots = new Uint8Array(Int16Array.from(order.lots).buffer);
+  const lots = new Uint8Array(Int16Array.from(NO_ORDER.lots, (_, level) => order.lots[level] ?? 0).buffer);
   return concatBytes([integers, encodeScalar(size.blinding), encodeScalar(cash.blinding), order.seed, lots]);
 }
 

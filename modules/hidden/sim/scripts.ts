@@ -1,10 +1,17 @@
-/** CM6: the venue opens a pool for the second perpetual and retires it. The owners who have joined it then leave. */
+/** CM6: the venue opens a midpoint pool. It also opens a pool for the second perpetual, and retires it.
+ *  The owners who have joined it then leave. */
 
 import { rowsOf, type Script, type ScriptContext, waitFor } from "../../../simulator/combined/script.ts";
 import { announcementOf } from "../../../types/venue/announcement.ts";
 import { contractOf } from "../../margin/sim/scripts.ts";
 import { asVenue } from "../../venue/sim/scripts.ts";
 import { hidden } from "../api.ts";
+import { MIDPOINT } from "./traffic.ts";
+
+export function* openMidpoint(context: ScriptContext): Script {
+  yield* waitFor((ledger) => rowsOf(ledger, hidden.name, "pools").length > 0);
+  yield* asVenue(context, announcementOf(hidden, "openMidpoint", MIDPOINT));
+}
 
 export function* openAndRetire(context: ScriptContext): Script {
   const market = yield* waitFor((ledger) => rowsOf(ledger, hidden.name, "pools").length > 0 && contractOf(ledger, 2));

@@ -12,6 +12,7 @@ import { createBoundedMap } from "../../../types/collections/bounded_map.ts";
 import { decodeIntegers, encodeIntegers, INTEGER_BYTES, partsOf } from "../../../types/hidden/lists.ts";
 import { state } from "../state/index.ts";
 import { decodeJob } from "../state/jobs.ts";
+import { state as firstVersion } from "../state/version_1/state.ts";
 
 const MARK = asciiBytes("simulated token.");
 const OPENING_BYTES = INTEGER_BYTES + 32;
@@ -58,3 +59,4 @@ function verifyProof(job: Uint8Array): boolean {
 }
 
 export const stateWithTokens: ModuleState = { ...state, verifyProof };
+export const firstVersionWithTokens: ModuleState = { ...firstVersion, verifyProof };

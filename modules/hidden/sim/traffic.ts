@@ -8,7 +8,7 @@ import { createStream, type Stream } from "../../../simulator/trace/streams.ts";
 import { type Actor, actorOf, FEE_ASSET, feeOf, type ModuleGenesis, SECOND_ASSET } from "../../../simulator/workload/genesis.ts";
 import type { ModuleTraffic, TrafficContext } from "../../../simulator/workload/module_traffic.ts";
 import { compose } from "../../../simulator/workload/traffic.ts";
-import { formatPoolList } from "../../../types/hidden/pool_list.ts";
+import { formatPoolList, type ListedPool } from "../../../types/hidden/pool_list.ts";
 import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";
 import type { Values } from "../../../types/modules/declaration.ts";
 import { queryRouteOf } from "../../../types/rpc/module_routes.ts";
@@ -29,20 +29,25 @@ const FIRST_CLIENT = 23_000;
 /** A real proof takes up to half a second of the one process that runs all clients. */
 const PAUSE_US = { simulated: 250_000, real: 1_200_000, maker: 1_000_000 };
 
+/** At the first feed's index, a lot is worth 20,000 grains. */
+export const MIDPOINT = { market: SPOT, lots: 200, feePpm: 333, collectMs: 2_000, feed: 1 } as const;
+
 /** Short enough for auctions to end and pools to wind up within a run. */
-const parametersWith = (perpetual: number) => ({
+const parametersWith = (perpetual: number, later: readonly ListedPool[] = [MIDPOINT]) => ({
   accountFee: 3n,
   patienceMs: 5_000,
   pools: formatPoolList([
     { market: SPOT, lots: 100, feePpm: 333, collectMs: 2_000 },
     { market: perpetual, lots: 10, feePpm: 0, collectMs: 0 },
+    ...later,
   ]),
 });
 
 export const PARAMETERS = parametersWith(PERPETUAL);
+export const FIRST_VERSION_PARAMETERS = parametersWith(PERPETUAL, []);
 
-/** CM1: a second spot market comes before the perpetuals. */
-export const combinedParametersOf = ({ scenario }: WorkloadKeys) => (isCombined(scenario) ? parametersWith(PERPETUAL + 1) : undefined);
+/** CM1: a second spot market comes before the perpetuals. The venue's script opens the midpoint pool. */
+export const combinedParametersOf = ({ scenario }: WorkloadKeys) => (isCombined(scenario) ? parametersWith(PERPETUAL + 1, []) : undefined);
 
 export function hiddenGenesis(keys: WorkloadKeys): ModuleGenesis | undefined {
   if (!namesModule(keys.scenario, hidden.name)) return undefined;

@@ -15,11 +15,25 @@ import { bytesEqual, concatBytes, fromHex } from "../../../types/bytes.ts";
 import { formatPoolList } from "../../../types/hidden/pool_list.ts";
 import type { Values } from "../../../types/modules/declaration.ts";
 import { localErrorOf } from "../../../types/modules/result_codes.ts";
+import type { PlannedModule } from "../../../types/modules/upgrade_plan.ts";
 import type { KeyHolder, KeySharing } from "../../../types/sealing/key_holder.ts";
 import type { KeyId } from "../../../types/sealing/sealing.ts";
-import { BTC, COIN, idOf, MarginWorld, order, type Plan, SPOT, START_PRICE, USD } from "../../margin/sim/world.ts";
+import {
+  BTC,
+  COIN,
+  ETH,
+  idOf,
+  MarginWorld,
+  order,
+  type Plan,
+  SPOT,
+  START_PRICE,
+  signedPlanOf,
+  USD,
+  type WorldOptions,
+} from "../../margin/sim/world.ts";
 import { state as revisionState } from "../../revision/state/index.ts";
-import { hidden } from "../api.ts";
+import { hidden, hiddenV1 } from "../api.ts";
 import { type Action, slotsOfAction } from "./actions.ts";
 import { HiddenFollower } from "./follower.ts";
 import { Owner, type Person, type Tools } from "./owner.ts";
@@ -36,6 +50,9 @@ export const PARAMETERS = {
   patienceMs: 6_000,
   pools: formatPoolList([SPOT, BTC].map((market) => ({ market, lots: 1, feePpm: 333, collectMs: COLLECT_MS }))),
 };
+/** With a third pool, which crosses at the index of ETH. */
+export const MIDPOINT_POOL = 3;
+export const WITH_MIDPOINT = { ...PARAMETERS, pools: `${PARAMETERS.pools},${SPOT}:1:333:${COLLECT_MS}:${ETH - SPOT}` };
 export const suite = createSealingSuite(publicGroup);
 
 const THRESHOLD = 3;
@@ -54,6 +71,12 @@ export interface HiddenOptions {
   readonly traders?: readonly string[];
   /** 0 unless given. */
   readonly revision?: 0 | 1;
+  /** The module's version in genesis; 2 unless given. */
+  readonly version?: 1 | 2;
+  /** False for wallets that encrypt their notes, which the model cannot read. */
+  readonly isFollowed?: boolean;
+  /** Further modules. */
+  readonly others?: WorldOptions["later"];
 }
 
 export class HiddenWorld {
@@ -64,11 +87,24 @@ export class HiddenWorld {
   /** Of the last block. */
   events: readonly HiddenEvent[] = [];
   sharing: KeySharing | undefined;
+  secretShares: readonly Uint8Array[] = [];
   #secret = 0n;
-  #secretShares: readonly Uint8Array[] = [];
+  readonly #isFollowed: boolean;
 
-  constructor({ seed = 1, state, parameters = PARAMETERS, traders = [], revision = 0 }: HiddenOptions = {}) {
-    const later = [{ state: state ?? stateWithTokens, ...(parameters && { parameters }) }];
+  constructor({
+    seed = 1,
+    state,
+    parameters = PARAMETERS,
+    traders = [],
+    revision = 0,
+    version = 2,
+    isFollowed = true,
+    others = [],
+  }: HiddenOptions = {}) {
+    const latest = state ?? stateWithTokens;
+    const first = { state: version === 1 ? { ...latest, api: hiddenV1 } : latest, ...(parameters && { parameters }) };
+    const later = [first, ...(version === 1 ? [{ state: latest }] : []), ...others];
+    this.#isFollowed = isFollowed;
     this.chain = new MarginWorld({
       later: revision === 0 ? later : [...later, { state: revisionState, parameters: { recordDeposit: 1_000n, recordsMax: 0 } }],
       jump: "50%",
@@ -104,10 +140,10 @@ export class HiddenWorld {
     const draw = (): bigint => scalarFromBytes(this.stream.bytes(64));
     if (isFresh) this.#secret = draw();
     const coefficients = [this.#secret, draw(), draw()];
-    this.#secretShares = HOLDERS.map((_, index) => encodeScalar(innerProduct(coefficients, powersOf(BigInt(index + 1), THRESHOLD))));
+    this.secretShares = HOLDERS.map((_, index) => encodeScalar(innerProduct(coefficients, powersOf(BigInt(index + 1), THRESHOLD))));
     const points = {
       publicKey: suite.publicKeyOf(encodeScalar(this.#secret)),
-      shareKeys: this.#secretShares.map((share) => suite.publicKeyOf(share)),
+      shareKeys: this.secretShares.map((share) => suite.publicKeyOf(share)),
     };
     this.sharing = { key: { keyId: "" as KeyId, threshold: THRESHOLD, ...points }, holders: HOLDERS.map(idOf) };
   }
@@ -129,7 +165,7 @@ export class HiddenWorld {
     const transactions = [...planned.transactions.slice(), ...raw.map((bytes) => this.parse(bytes))];
     const block: ExecutableBlock = { ...planned, transactions, keySharing: this.sharing };
     const result = this.ledger.execute(block);
-    const error = this.follower.follow(block, result);
+    const error = this.#isFollowed ? this.follower.follow(block, result) : result.moduleFailures?.[0]?.message;
     if (error !== undefined) throw new Error(`at height ${block.height}, ${error}`);
     if (this.chain.twins.some((twin) => twin.execute(block).stateRoot !== result.stateRoot))
       throw new Error("a restored ledger has another root");
@@ -137,6 +173,14 @@ export class HiddenWorld {
     return result.receipts.map(
       ({ code, operationCodes: [first = code] }) => localErrorOf(first, hidden.id, [hidden])?.name ?? this.ledger.describeCode(first),
     );
+  }
+
+  /** Executes the blocks up to the plan's height, in which the model sees the module's new version. */
+  upgrade(planned: PlannedModule): void {
+    const { ledger } = this;
+    const plan = { name: "upgrade", sequence: ledger.modules.upgrades.nextSequence, height: ledger.height + 2, modules: [planned] };
+    this.run([["venue", signedPlanOf(ledger, plan)]]);
+    this.run();
   }
 
   send(name: string, action: Action): string {
@@ -151,7 +195,7 @@ export class HiddenWorld {
 
   /** The free transactions that the holder with this index owes now. `shareOf` replaces its honest shares. */
   dueOf(index: number, shareOf?: KeyHolder["shareOf"]): Uint8Array[] {
-    const secretShare = this.#secretShares[index] as Uint8Array;
+    const secretShare = this.secretShares[index] as Uint8Array;
     const holder = {
       validator: idOf(HOLDERS[index] as string),
       shareOf: shareOf ?? ((points) => suite.sharePoints({ secretShare, points })),

@@ -7,7 +7,18 @@ import { fromHex, toHex } from "../../../types/bytes.ts";
 import type { AccountRecord, HiddenInput, PoolRecord } from "../../../types/hidden/hidden.ts";
 import { POOL_ACCOUNTS_MAX, POOL_GRAINS_LIMIT } from "../../../types/hidden/terms.ts";
 import { isBandValid, isPaused, setBand } from "./bands.ts";
-import { changeOwn, entryOf, findFreeMember, type HiddenContext, type Member, NO_BYTES, NO_POINT, type Outcome } from "./context.ts";
+import { repayClaims } from "./claims.ts";
+import {
+  changeOwn,
+  entryOf,
+  findFreeMember,
+  type HiddenContext,
+  isFirstVersion,
+  type Member,
+  NO_BYTES,
+  NO_POINT,
+  type Outcome,
+} from "./context.ts";
 import { bandEdgesOf, commitmentsOf, scopeOf, verify } from "./proofs.ts";
 
 type Asset = "size" | "cash";
@@ -28,6 +39,8 @@ const NEW_ACCOUNT: AccountRecord = {
 
 export function deposit(context: HiddenContext, { pool: number, version, note, asset, grains }: HiddenInput<"deposit">): Outcome {
   const { tables, bank, sender, parameters, markets } = context;
+  // HO27: a withdrawal has a proof, so it cannot be a part of a call (MK44).
+  if (sender.isInCall && context.changes.hiddenNeedsKey) return isFirstVersion(context) ? "badSignature" : "needsKey";
   const key = { pool: number, owner: sender.id };
   const pool = tables.pools.get({ pool: number });
   if (pool === undefined) return "poolNotFound";
@@ -69,6 +82,7 @@ export function withdraw(context: HiddenContext, input: HiddenInput<"withdraw">)
   context.bank.pay({ to: key.owner, ...movementOf(pool, asset, grains) });
   move(context, member, { note, asset, grains: -grains });
   context.emit.withdrawn({ ...key, asset, grains });
+  repayClaims(context, key);
   payVenue(context, key.pool);
   return "ok";
 }
@@ -88,6 +102,7 @@ export function close(context: HiddenContext, { pool: number, version, sizeBlind
   tables.accounts.delete(key);
   tables.bands.delete(key);
   tables.pools.put({ pool: number }, { ...pool, accounts: pool.accounts - 1 });
+  repayClaims(context, key);
   context.emit.accountClosed(key);
   return "ok";
 }

@@ -1,21 +1,11 @@
-/** The repeated call auction of a pool: HO5 orders, HO6 the close, HO7 settlement, and HO8 void auctions. */
+/** The repeated hidden auction of a pool: HO5 orders, HO6 the close, HO7 settlement, and HO8 void auctions. */
 
 import { type CiphertextParts, combinePoints, splitCiphertext } from "../../../crypto/hidden/commitments.ts";
 import type { OrderStatement } from "../../../crypto/hidden/statements.ts";
 import { concatBytes, fromHex, toHex } from "../../../types/bytes.ts";
-import type { HiddenInput, PoolRecord } from "../../../types/hidden/hidden.ts";
+import type { AuctionRecord, HiddenInput, PoolRecord } from "../../../types/hidden/hidden.ts";
 import { encodeFactors, encodeIntegers, POINT_BYTES, partsOf } from "../../../types/hidden/lists.ts";
-import {
-  AUCTION_LEVELS,
-  AUCTION_ORDERS_MIN,
-  AUCTION_PRICES,
-  buyCostsOf,
-  factorsOf,
-  isLotInRange,
-  ladderAround,
-  pricesOf,
-  RESULTS_KEPT,
-} from "../../../types/hidden/terms.ts";
+import { AUCTION_ORDERS_MIN, auctionPricesOf, factorsOf, isLotInRange, orderCostsOf, RESULTS_KEPT } from "../../../types/hidden/terms.ts";
 import { MARKET_STATES } from "../../../types/markets/markets.ts";
 import { disputeTimeOf } from "../../../types/modules/dispute_time.ts";
 import { clear } from "./clearing.ts";
@@ -31,6 +21,7 @@ import {
   type Outcome,
   WORK,
 } from "./context.ts";
+import { crossingPriceOf, indexOf } from "./midpoint.ts";
 import { dropRequest, requestOpening } from "./openings.ts";
 import { commitmentsOf, scopeOf, verify } from "./proofs.ts";
 
@@ -39,16 +30,17 @@ type Ending = Omit<Parameters<HiddenContext["emit"]["auctionEnded"]>[0], "pool" 
 export function order(
   context: HiddenContext,
   { pool: number, version, note, ciphertexts, proof, ...input }: HiddenInput<"order">,
+  operation: "order" | "orderAtMid",
 ): Outcome {
   const { tables, block } = context;
   const member = findFreeMember(context, { pool: number, owner: context.sender.id }, version);
   if (typeof member === "string") return member;
   const { key, pool } = member;
-  if (pool.kind !== "auction") return "wrongKind";
+  if (pool.kind !== "auction" || pool.hasIndex !== (operation === "orderAtMid")) return "wrongKind";
   if (!pool.isLive) return "poolRetired";
   const auction = tables.auctions.get({ pool: number });
   if (auction?.number !== input.auction || block.timeMs >= auction.closesAtMs) return "auctionClosed";
-  const terms = { auction: auction.number, buyCosts: buyCostsOf(ladderAround(auction.mid), pool), lotSize: BigInt(pool.lot) };
+  const terms = { auction: auction.number, buyCosts: orderCostsOf(pool, auction.mid), lotSize: BigInt(pool.lot) };
   const statement: OrderStatement = {
     type: "order",
     scope: scopeOf(context, member),
@@ -58,7 +50,7 @@ export function order(
   };
   const verdict = verify(context, { statement, proof }, member, { isExempt: false });
   if (verdict !== "ok") return verdict;
-  const levels = Array.from({ length: AUCTION_LEVELS }, (_, level) => splitCiphertext(ciphertexts, level));
+  const levels = Array.from({ length: 2 * terms.buyCosts.length }, (_, level) => splitCiphertext(ciphertexts, level));
   const column = (part: keyof CiphertextParts): Uint8Array => concatBytes(levels.map((level) => level[part]));
   tables.auctions.put({ pool: number }, { ...auction, orders: auction.orders + 1 });
   tables.orders.put(key, { commitments: column("commitment"), points: column("point") });
@@ -77,13 +69,20 @@ export function advanceAuction(context: HiddenContext, pool: number): void {
     if (waitedMs >= parameters.patienceMs && work.canStep) voidAuction(context, pool, "notOpened");
   } else if (auction !== undefined && block.timeMs >= auction.closesAtMs && work.canStep) {
     if (auction.orders < AUCTION_ORDERS_MIN) voidAuction(context, pool, "tooFewOrders");
-    else {
-      const request = requestOpening(context, { pool, owner: NOBODY }, sumsOf(context, pool));
-      work.chargeAfter(WORK.summing * auction.orders);
-      tables.auctions.put({ pool }, { ...auction, isClosed: true, request });
-    }
+    else closeAuction(context, pool, auction);
   }
   if (!tables.auctions.has({ pool })) beginAuction(context, pool);
+}
+
+/** HO31: a midpoint pool has its price before its sums are requested, and opens nothing without one. */
+function closeAuction(context: HiddenContext, pool: number, auction: AuctionRecord): void {
+  const { tables, work } = context;
+  const mid = entryOf(tables.pools, { pool }).hasIndex ? crossingPriceOf(context, pool, auction) : auction.mid;
+  if (mid === "waiting") return;
+  if (mid === "void") return voidAuction(context, pool, "notOpened");
+  const request = requestOpening(context, { pool, owner: NOBODY }, sumsOf(context, pool));
+  work.chargeAfter(WORK.summing * auction.orders);
+  tables.auctions.put({ pool }, { ...auction, mid, isClosed: true, request });
 }
 
 function sumsOf({ tables }: HiddenContext, pool: number): { readonly commitments: Uint8Array; readonly points: Uint8Array } {
@@ -91,7 +90,7 @@ function sumsOf({ tables }: HiddenContext, pool: number): { readonly commitments
   const added = (part: "commitments" | "points"): Uint8Array => {
     const rows = orders.map(({ value }) => partsOf(value[part], POINT_BYTES));
     const sumAt = (level: number): Uint8Array => combinePoints(rows.map((row) => ({ point: row[level] as Uint8Array, factor: 1n })));
-    return concatBytes(Array.from({ length: AUCTION_LEVELS }, (_, level) => sumAt(level)));
+    return concatBytes((rows[0] ?? []).map((_, level) => sumAt(level)));
   };
   return { commitments: added("commitments"), points: added("points") };
 }
@@ -106,10 +105,9 @@ export function settleAuction(context: HiddenContext, number: number, sums: read
   const { tables } = context;
   const pool = entryOf(tables.pools, { pool: number });
   const { mid } = entryOf(tables.auctions, { pool: number });
-  const { price, volume, filled } = clear(sums, { prices: pricesOf(ladderAround(mid)), mid });
-  const factors = sums.map((total, level) =>
-    factorsOf(pool, { price, isSell: level >= AUCTION_PRICES, filled: filled[level] ?? 0, total }),
-  );
+  const prices = auctionPricesOf(pool, mid);
+  const { price, volume, filled } = clear(sums, { prices, mid });
+  const factors = sums.map((total, level) => factorsOf(pool, { price, isSell: level >= prices.length, filled: filled[level] ?? 0, total }));
   for (const { key, value } of entriesIn(tables.orders, number)) {
     const account = entryOf(tables.accounts, key);
     const lots = partsOf(value.commitments, POINT_BYTES);
@@ -165,7 +163,7 @@ export function resultsIn({ tables }: HiddenContext, pool: number): ReturnType<H
 function beginAuction(context: HiddenContext, number: number): void {
   const { tables, block } = context;
   const pool: PoolRecord = entryOf(tables.pools, { pool: number });
-  const mid = midOf(context, pool.market);
+  const mid = pool.hasIndex ? indexOf(context, number, pool) : midOf(context, pool.market);
   if (mid === undefined || !isLotInRange(mid * pool.tickValue)) return;
   tables.pools.put({ pool: number }, { ...pool, auctions: pool.auctions + 1 });
   const empty = { orders: 0, isClosed: false, request: 0 };

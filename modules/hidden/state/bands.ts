@@ -10,12 +10,16 @@ import { dropRequest, requestOpening } from "./openings.ts";
 /** PM5. */
 export const isPaused = ({ kind, isLive, isHeld, hasIndex }: PoolRecord): boolean => kind === "margin" && isLive && (isHeld || !hasIndex);
 
-export function isBandValid({ value, lotValue }: PoolRecord, band: Band): boolean {
-  const tolerance = percentOf(lotValue, PERCENT.centre);
+/** `percent` is how far the band's centre and lot value may be from the pool's. */
+export function isBandValid({ value, lotValue }: PoolRecord, band: Band, percent: number = PERCENT.centre): boolean {
+  const tolerance = percentOf(lotValue, percent);
   const isRate = BAND_RATES.some((rate) => rate === band.rate);
   const isAround = Math.abs(band.centre - value) <= Math.min(tolerance, percentOf(band.lotValue, band.rate));
   return isRate && isAround && Math.abs(band.lotValue - lotValue) <= tolerance;
 }
+
+/** HO28: the tolerance of a renewal or a takeover, which must arrive while the price moves. */
+export const slowToleranceOf = ({ changes }: HiddenContext, { rate }: Band): number => (changes.slowTakeovers ? rate / 2 : PERCENT.centre);
 
 /** Also ends a lapse. */
 export function setBand(context: HiddenContext, key: AccountKey, { centre, lotValue, rate }: Band): void {

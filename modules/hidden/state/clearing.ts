@@ -1,7 +1,5 @@
 /** HO6 The price of an auction from the opened lots of its levels, and HO7 the lots of each level that fill. */
 
-import { AUCTION_PRICES } from "../../../types/hidden/terms.ts";
-
 export interface Clearing {
   /** 0 if nothing trades. */
   readonly price: number;
@@ -12,7 +10,7 @@ export interface Clearing {
 
 /** `sums` are the lots to buy at each price, then those to sell. `prices` ascend, and `mid` is the reference of X71. */
 export function clear(sums: readonly number[], { prices, mid }: { readonly prices: readonly number[]; readonly mid: number }): Clearing {
-  const [buys, sells] = [sums.slice(0, AUCTION_PRICES), sums.slice(AUCTION_PRICES)];
+  const [buys, sells] = [sums.slice(0, prices.length), sums.slice(prices.length)];
   const candidates = prices.map((price, index) => {
     const [demand, supply] = [sumOf(buys.slice(index)), sumOf(sells.slice(0, index + 1))];
     return { price, volume: Math.min(demand, supply), surplus: Math.abs(demand - supply), distance: Math.abs(price - mid) };

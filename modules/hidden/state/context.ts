@@ -1,18 +1,21 @@
 /** What the kernel and the earlier modules give the hidden module, and the reads and writes that all its parts share. */
 
 import type { ModuleContext, TableReader } from "../../../ledger/modules/interface.ts";
-import type { AccountRecord, PoolRecord } from "../../../types/hidden/hidden.ts";
+import type { AccountRecord, HoldRecord, PoolRecord } from "../../../types/hidden/hidden.ts";
 import { POOL_ACCOUNTS_MAX } from "../../../types/hidden/terms.ts";
 import { type AccountId, ZERO_HASH } from "../../../types/ids.ts";
 import type { MarginService } from "../../margin/state/service.ts";
 import type { MarketsService } from "../../markets/state/service.ts";
+import type { OracleService } from "../../oracles/state/service.ts";
 import type { VenueService } from "../../venue/state/service.ts";
 import type { hidden } from "../api.ts";
 
+/** In version 1 it lacks `oracles`, and all that version 2 appends to the declaration. */
 export type HiddenContext = ModuleContext<typeof hidden> & {
   readonly markets: MarketsService;
   readonly venue: VenueService;
   readonly margin: MarginService;
+  readonly oracles: OracleService;
 };
 
 export type HiddenError = keyof typeof hidden.errors;
@@ -48,11 +51,24 @@ export const WORK = {
   summing: 640,
   filling: 1_152,
   unlocking: 32,
+  /** To record a claim, or to pay it. */
+  claim: 64,
   /** For each point of each share that is combined. */
   combining: 64,
 } as const;
 
+export const NOT_HELD: HoldRecord = { target: 0, isWindingUp: false, sinceMs: 0, lastRequest: 0 };
+export const NO_FEED = { feed: 0, sizeDecimals: 0, cashDecimals: 0 } as const;
+
 const NO_COUNTERS: Counters = { pools: 0, versions: 0, requests: 0, opened: 0, usedMs: 0, usedAtMs: 0 };
+
+export const isFirstVersion = ({ api }: HiddenContext): boolean => api.version === 1;
+
+/** HO34: undefined unless the pool is held at an edge, and always in version 1. */
+export function holdOf(context: HiddenContext, pool: number): HoldRecord | undefined {
+  const live = isFirstVersion(context) ? undefined : context.tables.live.get({ pool });
+  return live?.target === 0 ? undefined : live;
+}
 
 export const countersOf = ({ tables }: HiddenContext): Counters => tables.counters.get(ONLY) ?? NO_COUNTERS;
 

@@ -6,10 +6,24 @@ import { fromHex, toHex } from "../../../types/bytes.ts";
 import type { HiddenInput } from "../../../types/hidden/hidden.ts";
 import { changeOf, decodePositions, type TakenPosition } from "../../../types/hidden/lists.ts";
 import { offerSigningBytes } from "../../../types/hidden/offer.ts";
-import { type Band, edgesOf, isNearEdge, PERCENT, takeoverPriceOf } from "../../../types/hidden/terms.ts";
-import { closePosition, isBandValid, isPaused, setBand } from "./bands.ts";
-import { changeOwn, findFreeMember, findMember, type HiddenContext, type HiddenError, type Member, type Outcome } from "./context.ts";
+import { type Band, edgesOf, isNearEdge, LOT_GRAINS_LIMIT, PERCENT, takeoverPriceOf, type Valuation } from "../../../types/hidden/terms.ts";
+import { closePosition, isBandValid, isPaused, setBand, slowToleranceOf } from "./bands.ts";
+import { addClaim, repayClaims } from "./claims.ts";
+import {
+  type AccountKey,
+  changeOwn,
+  entryOf,
+  findFreeMember,
+  findMember,
+  type HiddenContext,
+  type HiddenError,
+  holdOf,
+  isFirstVersion,
+  type Member,
+  type Outcome,
+} from "./context.ts";
 import { bandEdgesOf, commitmentsOf, scopeOf, verify } from "./proofs.ts";
+import { chargedPriceOf, gapOf } from "./wind_up.ts";
 
 export function deal(context: HiddenContext, input: HiddenInput<"deal">): Outcome {
   const { pool, size, expiresAtMs } = input;
@@ -43,6 +57,7 @@ export function deal(context: HiddenContext, input: HiddenInput<"deal">): Outcom
   book(first, firstBand, input.firstNote, addPoints);
   book(second, input, input.note, subtractPoints);
   context.emit.dealt({ pool, first: first.key.owner, second: second.key.owner });
+  for (const { key } of [first, second]) repayClaims(context, key);
   return "ok";
 }
 
@@ -52,7 +67,8 @@ export function renew(context: HiddenContext, input: HiddenInput<"renew">): Outc
   const { key, pool } = member;
   const band = context.tables.bands.get(key);
   if (band === undefined) return "noBand";
-  if (!isBandValid(pool, input)) return "badBand";
+  if (holdOf(context, key.pool)?.isWindingUp === true) return "paused";
+  if (!isBandValid(pool, input, slowToleranceOf(context, input))) return "badBand";
   const isPressing = band.request !== 0 || isNearEdge(edgesOf(band), pool, PERCENT.renewal);
   const statement = bandStatementOf(context, member, input, { purpose: "renewal", change: { size: 0n, cash: 0n } });
   const verdict = verify(context, { statement, proof: input.proof }, member, { isExempt: isPressing });
@@ -67,31 +83,54 @@ export function take(context: HiddenContext, input: HiddenInput<"take">): Outcom
   const member = inMarginPool(findFreeMember(context, { pool: input.pool, owner: context.sender.id }, input.version));
   if (typeof member === "string") return member;
   const { key, pool, account } = member;
+  const hold = holdOf(context, key.pool);
+  if (hold?.isWindingUp === true) return "paused";
+  // HO35: while v is held, a takeover is priced by the market.
+  const valuation = { value: hold?.target ?? pool.value, lotValue: pool.lotValue };
   const positions = decodePositions(input.positions) ?? [];
   if (positions.length === 0 || new Set(positions.map(({ owner }) => owner)).size < positions.length) return "notOpened";
-  const refusal = positions.map((position) => refusalOf(context, member, position)).find((each) => each !== undefined);
+  const refusal = positions.map((position) => refusalOf(context, key, { position, valuation })).find((each) => each !== undefined);
   if (refusal !== undefined) return refusal;
-  if (!isBandValid(pool, input)) return "badBand";
+  if (!isBandValid(pool, input, slowToleranceOf(context, input))) return "badBand";
   const change = changeOf(positions);
   const statement = bandStatementOf(context, member, input, { purpose: "takeover", change });
   const verdict = verify(context, { statement, proof: input.proof }, member, { isExempt: true });
   if (verdict !== "ok") return verdict;
-  for (const { owner, lots, price } of positions) {
-    closePosition(context, { pool: key.pool, owner }, price);
-    context.emit.takenOver({ pool: key.pool, owner, taker: key.owner, lots: Math.abs(lots), isShort: lots < 0, price });
-  }
+  for (const position of positions) handOver(context, key, { position, valuation });
   const after = (asset: "size" | "cash"): string => toHex(addAmount(fromHex(account[asset]), change[asset]));
   changeOwn(context, member, { note: input.note, size: after("size"), cash: after("cash") });
   setBand(context, key, input);
+  repayClaims(context, key);
   return "ok";
 }
 
-function refusalOf({ tables }: HiddenContext, taker: Member, { owner, lots, price }: TakenPosition): HiddenError | undefined {
-  const band = tables.bands.get({ pool: taker.key.pool, owner });
+interface Takeover {
+  readonly position: TakenPosition;
+  readonly valuation: Valuation;
+}
+
+/** HO35: an owner beyond its band is charged the market's price less the discount, and the taker has a claim to the difference. */
+function handOver(context: HiddenContext, taker: AccountKey, { position: { owner, lots, price }, valuation }: Takeover): void {
+  const key = { pool: taker.pool, owner };
+  const band = entryOf(context.tables.bands, key);
+  const charged = gapOf(band, valuation.value) > 0 ? chargedPriceOf(band, valuation) : price;
+  closePosition(context, key, charged);
+  if (charged !== price) {
+    context.emit.closedApart({ ...key, price: charged });
+    addClaim(context, key.pool, { debtor: owner, creditor: taker.owner, grains: BigInt(lots) * BigInt(price - charged) });
+  }
+  context.emit.takenOver({ ...key, taker: taker.owner, lots: Math.abs(lots), isShort: lots < 0, price });
+}
+
+function refusalOf(context: HiddenContext, { pool }: AccountKey, { position, valuation }: Takeover): HiddenError | undefined {
+  const { owner, lots, price } = position;
+  const band = context.tables.bands.get({ pool, owner });
   if (band === undefined || band.lots === 0 || lots !== (band.isShort ? -band.lots : band.lots)) return "notOpened";
   const edges = edgesOf(band);
-  const worst = takeoverPriceOf(lots, edges, taker.pool);
-  const [lowest, highest] = lots > 0 ? [worst, edges.high] : [Math.max(0, edges.low), worst];
+  const worst = takeoverPriceOf(lots, edges, valuation);
+  // HO34: in version 2, v may have passed the edge on the side where the position gains.
+  const best = isFirstVersion(context) ? edges : { low: 0, high: LOT_GRAINS_LIMIT };
+  const [lowest, highest] = lots > 0 ? [worst, best.high] : [Math.max(0, best.low), worst];
   return price >= lowest && price <= highest ? undefined : "badPrice";
 }
 

@@ -1,9 +1,11 @@
 /** HO1 Pools from their opening to their retirement, and PM5 the value of a margin pool. */
 
-import type { HiddenInput, PoolRecord } from "../../../types/hidden/hidden.ts";
+import type { TableReader } from "../../../ledger/modules/interface.ts";
+import type { BandRecord, HiddenInput, HoldRecord, PoolRecord } from "../../../types/hidden/hidden.ts";
 import type { ListedPool } from "../../../types/hidden/pool_list.ts";
 import {
   COLLECT_MS,
+  type Edges,
   edgesOf,
   FEE_PPM_MAX,
   GRACE_MS,
@@ -21,7 +23,22 @@ import { STATUS } from "../../margin/state/service.ts";
 import { payVenue } from "./accounts.ts";
 import { midOf, voidAuction } from "./auctions.ts";
 import { closePosition, lapse } from "./bands.ts";
-import { count, entriesIn, entryOf, type HiddenContext, type HiddenError, ONLY, type Outcome, WORK } from "./context.ts";
+import {
+  count,
+  countersOf,
+  entriesIn,
+  entryOf,
+  type HiddenContext,
+  type HiddenError,
+  holdOf,
+  isFirstVersion,
+  NO_FEED,
+  NOT_HELD,
+  ONLY,
+  type Outcome,
+  WORK,
+} from "./context.ts";
+import { closeBeyondBands, openNeededSizes } from "./wind_up.ts";
 
 type Reason = Parameters<HiddenContext["emit"]["poolRetired"]>[0]["reason"];
 type KindTerms = Pick<PoolRecord, "kind" | "feePpm" | "collectMs" | "value" | "lotValue" | "hasIndex" | "fundingBase">;
@@ -43,12 +60,21 @@ const EMPTY = {
 export const livePoolsOf = ({ tables }: HiddenContext): readonly { readonly pool: number; readonly market: number }[] =>
   tables.live.list({ limit: POOLS_LIVE_MAX }).entries.map(({ key, value }) => ({ ...key, ...value }));
 
+/** HO26: the table of live pools has more fields in version 2, so it starts empty. */
+export function keepLivePools({ tables }: HiddenContext, previous: TableReader | undefined): void {
+  for (const { key, value } of previous?.list({ limit: POOLS_LIVE_MAX }).entries ?? [])
+    tables.live.put({ pool: Number(key.pool) }, { market: Number(value.market), ...NO_FEED, ...NOT_HELD });
+}
+
 /** Each opens once for each key. */
 export function openListedPools(context: HiddenContext, listed: readonly ListedPool[]): void {
   for (const [index, pool] of listed.entries()) {
     const keys = context.tables.keys.get(ONLY);
     if (keys === undefined || (keys.listed & (1 << index)) !== 0) continue;
-    if (openPool(context, pool) === "ok") context.tables.keys.put(ONLY, { ...keys, listed: keys.listed | (1 << index) });
+    // A midpoint pool opens the module's accounts, which may fail.
+    const open = (): boolean => openPool(context, pool) === "ok";
+    if (pool.feed === undefined ? open() : context.attempt(open, { cannotWait: true }))
+      context.tables.keys.put(ONLY, { ...keys, listed: keys.listed | (1 << index) });
   }
 }
 
@@ -60,6 +86,8 @@ export function openPool(context: HiddenContext, input: ListedPool): Outcome {
   if (tables.live.count === POOLS_LIVE_MAX || tables.pools.count === POOLS_MAX) return "tooManyPools";
   const market = markets.market(input.market);
   if (market === undefined || markets.shards.shardOf(input.market) !== 0) return "badMarket";
+  const { feed } = input;
+  if (feed !== undefined && (market.clearing !== undefined || context.oracles.feed(feed) === undefined)) return "badMarket";
   const lot = { lots: input.lots, lot: market.lot * input.lots, tickValue: market.tickValue * input.lots };
   if (input.lots === 0 || Math.max(lot.lot, lot.tickValue) >= LOT_GRAINS_LIMIT) return "badTerms";
   const terms = market.clearing === undefined ? auctionTermsOf(context, market, input) : marginTermsOf(context, input);
@@ -68,7 +96,9 @@ export function openPool(context: HiddenContext, input: ListedPool): Outcome {
   const assets = { sizeAsset: market.base, cashAsset: market.quote, sizeDigits: digitsOf(market.base), cashDigits: digitsOf(market.quote) };
   const pool = count(context, "pools");
   tables.pools.put({ pool }, { ...EMPTY, ...terms, ...lot, ...assets, isLive: true, market: input.market, key });
-  tables.live.put({ pool }, { market: input.market });
+  const decimalsOf = (asset: number): number => context.bank.open({ asset }).decimals;
+  const index = feed === undefined ? NO_FEED : { feed, sizeDecimals: decimalsOf(market.base), cashDecimals: decimalsOf(market.quote) };
+  tables.live.put({ pool }, { market: input.market, ...index, ...NOT_HELD });
   context.emit.poolOpened({ pool, kind: terms.kind, market: input.market, key });
   return "ok";
 }
@@ -85,16 +115,27 @@ export function retire(context: HiddenContext, number: number, reason: Reason): 
   const { tables } = context;
   const pool = entryOf(tables.pools, { pool: number });
   voidAuction(context, number, "retired");
-  for (const { key } of entriesIn(tables.bands, number)) closePosition(context, key, pool.value);
-  tables.pools.put({ pool: number }, { ...pool, isLive: false, isHeld: false });
+  const hold = holdOf(context, number);
+  const leftOver = hold && closeBeyondBands(context, number, { pool, hold });
+  const value = hold === undefined || leftOver === undefined ? pool.value : hold.target;
+  for (const { key } of entriesIn(tables.bands, number)) closePosition(context, key, value);
+  const cash = { cashHeld: pool.cashHeld - (leftOver ?? 0), cashDue: pool.cashDue + (leftOver ?? 0) };
+  tables.pools.put({ pool: number }, { ...pool, ...cash, value, isLive: false, isHeld: false });
   tables.live.delete({ pool: number });
-  context.emit.poolRetired({ pool: number, reason, value: pool.value });
+  context.emit.poolRetired({ pool: number, reason, value });
   payVenue(context, number);
 }
 
 /** At the start of each block, after margin has moved its marks. */
-export function advanceValue(context: HiddenContext, number: number, before: PoolRecord): void {
+export function advanceValue(
+  context: HiddenContext,
+  number: number,
+  before: PoolRecord,
+  { isNewSecond }: { readonly isNewSecond: boolean },
+): void {
   const { tables, parameters, work } = context;
+  const hold = holdOf(context, number);
+  if (hold?.isWindingUp === true) return advanceWindUp(context, number, { pool: before, hold });
   // HO14: a pool that waits is paused, so nobody deals or withdraws at an old v.
   const wait = (): void => tables.pools.put({ pool: number }, { ...before, hasIndex: false });
   const loseValue = (): void => (work.canStep ? retire(context, number, "noValue") : wait());
@@ -108,31 +149,50 @@ export function advanceValue(context: HiddenContext, number: number, before: Poo
   if (!work.canStep) return wait();
   const bands = entriesIn(tables.bands, number);
   work.chargeAfter(WORK.row * bands.length);
-  const edges = bands.map(({ value }) => edgesOf(value));
-  const value = Math.min(Math.max(target, ...edges.map(({ low }) => low)), ...edges.map(({ high }) => high));
+  const edges = bands.map(({ value }) => bindingEdgesOf(context, value));
+  // HO34: a held v steps once a second, so that one renewal does not outdate the others that were made from the same v.
+  const isKept = hold?.target === target && !isNewSecond;
+  const value = isKept ? before.value : Math.min(Math.max(target, ...edges.map(({ low }) => low)), ...edges.map(({ high }) => high));
   const valuation: Valuation = { value, lotValue };
   const nowMs = disputeTimeOf(tables.clock);
   const isHeld = value !== target;
-  const heldSinceMs = !isHeld ? 0 : before.isHeld && value === before.value ? before.heldSinceMs : nowMs;
+  // HO34: in version 2 a step to the next edge does not begin the period again.
+  const isSameHold = before.isHeld && (value === before.value || !isFirstVersion(context));
+  const heldSinceMs = !isHeld ? 0 : isSameHold ? before.heldSinceMs : nowMs;
   const isReleased = before.isHeld && value !== before.value;
   const graceUntilMs = isReleased ? nowMs + GRACE_MS : nowMs < before.graceUntilMs ? before.graceUntilMs : 0;
   tables.pools.put({ pool: number }, { ...before, ...valuation, hasIndex: mark.hasIndex, isHeld, heldSinceMs, graceUntilMs });
-  if (isHeld && nowMs - heldSinceMs >= parameters.patienceMs) return retire(context, number, "heldAtEdge");
-  if (graceUntilMs > 0) return;
+  const isOver = isHeld && !isKept && nowMs - heldSinceMs >= parameters.patienceMs;
+  if (isOver && isFirstVersion(context)) return retire(context, number, "heldAtEdge");
+  if (!isFirstVersion(context) && (isHeld || hold !== undefined)) {
+    const windUp = isOver && { isWindingUp: true, sinceMs: nowMs, lastRequest: countersOf(context).requests };
+    tables.live.put({ pool: number }, { ...entryOf(tables.live, { pool: number }), ...NOT_HELD, target: isHeld ? target : 0, ...windUp });
+  }
+  if (isOver || graceUntilMs > 0) return;
   for (const { key, value: band } of bands) {
     if (band.request === 0 && isNearEdge(edgesOf(band), valuation, PERCENT.lapse)) lapse(context, key, { band, value });
   }
 }
 
-function auctionTermsOf(
-  context: HiddenContext,
-  market: Market,
-  { lots, feePpm, collectMs }: HiddenInput<"openPool">,
-): KindTerms | HiddenError {
+/** HO34: an opened position is solvent wherever it gains, so only its other edge stops v. */
+function bindingEdgesOf(context: HiddenContext, band: BandRecord): Edges {
+  const { low, high } = edgesOf(band);
+  if (band.lots === 0 || isFirstVersion(context)) return { low, high };
+  return band.isShort ? { low: 0, high } : { low, high: LOT_GRAINS_LIMIT };
+}
+
+/** HO36: if the validators do not open the sizes in time, the pool is wound up at v. */
+function advanceWindUp(context: HiddenContext, number: number, held: { pool: PoolRecord; hold: HoldRecord }): void {
+  if (!context.work.canStep) return;
+  const isLate = disputeTimeOf(context.tables.clock) - held.hold.sinceMs >= context.parameters.patienceMs;
+  if (isLate || openNeededSizes(context, number, held)) retire(context, number, "heldAtEdge");
+}
+
+function auctionTermsOf(context: HiddenContext, market: Market, { lots, feePpm, collectMs, feed }: ListedPool): KindTerms | HiddenError {
   const mid = midOf(context, market.market);
   if (!isLotInRange(market.lot * lots) || (mid !== undefined && !isLotInRange(mid * market.tickValue * lots))) return "badTerms";
   if (feePpm > FEE_PPM_MAX || collectMs < COLLECT_MS.min || collectMs > COLLECT_MS.max) return "badTerms";
-  return { kind: "auction", feePpm, collectMs, value: 0, lotValue: 0, hasIndex: false, fundingBase: 0 };
+  return { kind: "auction", feePpm, collectMs, value: 0, lotValue: 0, hasIndex: feed !== undefined, fundingBase: 0 };
 }
 
 function marginTermsOf(context: HiddenContext, { market, lots }: HiddenInput<"openPool">): KindTerms | HiddenError {

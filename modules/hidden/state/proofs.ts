@@ -32,7 +32,8 @@ export function bucketMsOf(context: HiddenContext): number {
 /** Charges the sender's account or the bucket. With `isExempt` the account may pass an empty bucket once a minute. */
 export function verify(context: HiddenContext, job: Job, { key, account }: Member, { isExempt }: { readonly isExempt: boolean }): Outcome {
   const { tables, block } = context;
-  const ms = PROOF_MS[job.statement.type];
+  const { statement } = job;
+  const ms = PROOF_MS[statement.type === "order" && statement.buyCosts.length === 1 ? "orderAtMid" : statement.type];
   const leftMs = bucketMsOf(context) - ms;
   // GW8: both may run on a later state, in which the bucket is emptier or the account is closed.
   const draw = (): void => {

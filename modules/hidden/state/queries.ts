@@ -3,10 +3,10 @@
 import type { Handlers } from "../../../ledger/modules/interface.ts";
 import type { AccountRecord, PoolRecord } from "../../../types/hidden/hidden.ts";
 import { decodeFactors, decodeIntegers } from "../../../types/hidden/lists.ts";
-import { buyCostsOf, edgesOf, ladderAround, pricesOf } from "../../../types/hidden/terms.ts";
+import { auctionPricesOf, CLAIMS_MAX, collarAround, edgesOf, orderCostsOf } from "../../../types/hidden/terms.ts";
 import type { hidden } from "../api.ts";
 import { resultsIn } from "./auctions.ts";
-import { type AccountKey, countersOf, entriesIn, type HiddenContext, NO_POINT, ONLY } from "./context.ts";
+import { type AccountKey, countersOf, entriesIn, type HiddenContext, NO_POINT, NOBODY, ONLY } from "./context.ts";
 import { bucketMsOf } from "./proofs.ts";
 
 export function queriesOf(context: HiddenContext): Handlers<typeof hidden>["queries"] {
@@ -28,14 +28,27 @@ export function queriesOf(context: HiddenContext): Handlers<typeof hidden>["quer
       return { ...poolViewOf(context, pool, record), timeMs: block.timeMs, members };
     },
     resultsOf({ pool }) {
-      if (!tables.pools.has({ pool })) return undefined;
+      const record = tables.pools.get({ pool });
+      if (record === undefined) return undefined;
       const results = resultsIn(context, pool).map(({ key, value: { mid, sums, ...result } }) => ({
         number: key.number,
         ...result,
-        prices: pricesOf(ladderAround(mid)),
+        prices: auctionPricesOf(record, mid),
         sums: decodeIntegers(sums).map(Number),
       }));
       return { results: results.reverse() };
+    },
+    detailsOf({ pool }) {
+      if (!tables.pools.has({ pool })) return undefined;
+      const { feed = 0, isWindingUp = false } = tables.live.get({ pool }) ?? {};
+      const { entries } = tables.claims.list({ from: { pool, debtor: NOBODY, creditor: NOBODY }, limit: CLAIMS_MAX });
+      return {
+        feed: context.oracles.feed(feed)?.symbol ?? null,
+        isWindingUp,
+        claims: entries.flatMap(({ key: { debtor, creditor, ...key }, value }) =>
+          key.pool === pool ? [{ debtor, creditor, ...value }] : [],
+        ),
+      };
     },
   };
 }
@@ -46,8 +59,10 @@ function poolViewOf({ tables }: HiddenContext, pool: number, record: PoolRecord)
   const running = tables.auctions.get({ pool });
   if (running === undefined) return { pool, ...shown, auction: null };
   const { number, mid, closesAtMs, orders, isClosed } = running;
-  const ladder = ladderAround(mid);
-  const prices = { prices: pricesOf(ladder), buyCosts: buyCostsOf(ladder, record).map(Number) };
+  // HO31: until a midpoint auction has its price, it shows the two ends of its collar.
+  const { low, high } = collarAround(mid);
+  const shownPrices = record.hasIndex && !isClosed ? [low, high] : auctionPricesOf(record, mid);
+  const prices = { prices: shownPrices, buyCosts: orderCostsOf(record, mid).map(Number) };
   return { pool, ...shown, auction: { number, mid, closesAtMs, orders, isClosed, ...prices } };
 }
 

@@ -60,29 +60,35 @@ t.test("HO14: auctions close one block after the other once the hooks' work is s
   }
 });
 
-t.test("HO14: a margin pool that waits for the hooks' work is paused, and is wound up in the next block", async (t) => {
-  const names = namesOf(44);
-  const world = unproven({ traders: names, revision: 1 });
-  const pools = [1, 2, 3];
-  world.run(pools.map(() => planOf("venue", ["openPool", { market: BTC, lots: 1, feePpm: 0, collectMs: 0 }])));
-  for (const pool of pools) {
-    world.run(names.map((name) => planOf(name, ["deposit", { pool, version: 0, note: NO_BYTES, asset: "cash", grains: 1 }])));
-    for (let at = 0; at < names.length; at += 2) {
-      world.run([emptyDealOf(world, pool, names[at], names[at + 1])]);
-      if (at % 4 === 0) world.second();
-    }
-  }
-  t.equal(world.tables.bands.count, 3 * names.length);
-  const states = () => pools.map((pool) => world.tables.pools.get({ pool })).map(({ isLive, hasIndex }) => [isLive, hasIndex]);
-  for (let second = 0; second < 20 && states()[0][0]; second++) world.second(8_000);
-  t.same(states(), [
-    [false, true],
-    [false, true],
-    [true, false],
-  ]);
-  world.run();
-  t.same(states()[2], [false, true]);
-});
+for (const version of [1, 2]) {
+  t.test(
+    `HO14: in version ${version}, a margin pool that waits for the hooks' work is paused, and is wound up in the next block`,
+    async (t) => {
+      const names = namesOf(44);
+      const world = unproven({ traders: names, revision: 1, version });
+      const pools = [1, 2, 3];
+      world.run(pools.map(() => planOf("venue", ["openPool", { market: BTC, lots: 1, feePpm: 0, collectMs: 0 }])));
+      for (const pool of pools) {
+        world.run(names.map((name) => planOf(name, ["deposit", { pool, version: 0, note: NO_BYTES, asset: "cash", grains: 1 }])));
+        for (let at = 0; at < names.length; at += 2) {
+          world.run([emptyDealOf(world, pool, names[at], names[at + 1])]);
+          if (at % 4 === 0) world.second();
+        }
+      }
+      t.equal(world.tables.bands.count, 3 * names.length);
+      const states = () => pools.map((pool) => world.tables.pools.get({ pool })).map(({ isLive, hasIndex }) => [isLive, hasIndex]);
+      for (let second = 0; second < 20 && states()[0][0]; second++) world.second(8_000);
+      t.same(states(), [
+        [false, true],
+        [false, true],
+        // In version 2 it has been paused since its wind-up began.
+        [true, version === 2],
+      ]);
+      world.run();
+      t.same(states()[2], [false, true]);
+    },
+  );
+}
 
 t.test("HO15: filling a pool locks over 10,000 dollars, its first 16 places cost the base, and closing returns a deposit", async (t) => {
   const names = namesOf(64);

@@ -11,7 +11,7 @@ t.setTimeout(180_000);
 function run(name) {
   const followers = [];
   const createFollower = ({ ledger }) => followers[followers.push(new HiddenFollower(ledger)) - 1];
-  const observed = modules.map((each) => (each.name === "hidden" ? { ...each, createFollower } : each));
+  const observed = modules.map((each) => (each.name === "hidden" && each.createFollower ? { ...each, createFollower } : each));
   const sealedEpochs = new Set();
   const observe = (fact) => {
     if (fact.type === "finalized") for (const { header } of fact.blocks) if (header.sealedCount > 0) sealedEpochs.add(header.epoch);
@@ -31,4 +31,10 @@ t.test("HO10: beside sealed traffic, an opening that false shares hold up is fin
   t.equal(violation, undefined);
   for (const step of ["falseMessage", "settledInLaterSharing"]) t.ok(reached.has(step), step);
   t.ok(sealedEpochs.size >= 2, "sealed transactions run before and after the change");
+});
+
+t.test("HO31: a midpoint auction through a jump of the price is void, and a later one crosses", async (t) => {
+  const { violation, reached } = run("midpoint_jump");
+  t.equal(violation, undefined);
+  for (const step of ["auctionEnded notOpened", "crossed", "auctionEnded settled"]) t.ok(reached.has(step), step);
 });

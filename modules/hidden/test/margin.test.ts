@@ -111,7 +111,7 @@ t.test("PM3: whoever holds v at an edge and then lets it jump cannot make a solv
 });
 
 t.test("PM4: a taker may pay more than the rule asks and never less, and a position that it took opens without shares", async (t) => {
-  const { world, owner } = dealt();
+  const { world, owner } = dealt({ version: 1 });
   moveTo(world, 9_300);
   world.open();
   const position = positionOf(world, "alice");
@@ -127,8 +127,8 @@ t.test("PM4: a taker may pay more than the rule asks and never less, and a posit
   t.equal(owner("carol").member.lots, 100);
 });
 
-t.test("PM5: a jump holds v at the edge, stops deals and withdrawals, and winds the pool up there", async (t) => {
-  const { world, owner } = dealt();
+t.test("PM5: a jump holds v at the edge, stops deals and withdrawals, and in version 1 winds the pool up there", async (t) => {
+  const { world, owner } = dealt({ version: 1 });
   moveTo(world, 7_000);
   t.match(world.pool(pool), { isLive: true, isHeld: true, value: 900_000, lotValue: 700_000 });
   t.equal(world.send("carol", ["withdraw", owner("carol").withdraw("cash", 1)]), "paused");

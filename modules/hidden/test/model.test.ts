@@ -14,7 +14,13 @@ t.test("HO12, HO13: a seeded run keeps the invariants, and reaches every step of
 });
 
 t.test("HO13, GW8: so does a run at revision 1, whose proofs are listed before each block", async (t) => {
-  const { difference, reached } = compareHidden({ seed: 2, seconds: 12 });
+  const { difference, reached } = compareHidden({ seed: 2, seconds: 24 });
   t.equal(difference, undefined);
-  for (const step of ["auctionEnded settled", "dealt", "withdrawn", "badProof"]) t.ok(reached.has(step), step);
+  for (const step of ["auctionEnded settled", "crossed", "dealt", "withdrawn", "badProof"]) t.ok(reached.has(step), step);
+});
+
+t.test("HO13, HO26: so does a run that is upgraded from version 1, through a wind-up with claims", async (t) => {
+  const { difference, reached } = compareHidden({ seed: 6, seconds: 30 });
+  t.equal(difference, undefined);
+  for (const step of ["poolRetired heldAtEdge", "claimed", "repaid"]) t.ok(reached.has(step), step);
 });

@@ -9,6 +9,8 @@ t.test("PM13: the options give the fall and the accounts, and contradictions are
   t.equal(plan({}), undefined);
   t.has(plan({ "private-margin": "6", "price-drop": "30" }), { settings: { drop: { percent: 30, seconds: 30 } }, accounts: 11 });
   t.throws(() => plan({ "hidden-orders": "3" }), /at least 4/);
+  t.has(plan({ "midpoint-orders": "4" }), { settings: { orders: 4, isMidpoint: true }, accounts: 9 });
+  t.throws(() => plan({ "midpoint-orders": "4", "hidden-orders": "4" }), /goes without/);
   t.throws(() => plan({ "price-drop": "30" }), /needs --private-margin/);
 });
 

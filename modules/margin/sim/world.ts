@@ -21,7 +21,7 @@ import { DEFAULT_MARKET_FIGURES, type Side } from "../../../types/markets/market
 import type { Layout, ModuleApi, Values } from "../../../types/modules/declaration.ts";
 import { encodeLongOperation } from "../../../types/modules/long_operation.ts";
 import { localErrorsOf } from "../../../types/modules/result_codes.ts";
-import { type PlannedModule, planOperations, planSigningBytes } from "../../../types/modules/upgrade_plan.ts";
+import { type PlannedModule, planOperations, planSigningBytes, type UpgradePlan } from "../../../types/modules/upgrade_plan.ts";
 import { encodePrices, encodeReporters } from "../../../types/oracles/feeds.ts";
 import { oracles } from "../../../types/oracles/oracles.ts";
 import { LATEST_RULES } from "../../../types/protocol_rules.ts";
@@ -216,8 +216,7 @@ export class MarginWorld {
   upgrade(...modules: readonly PlannedModule[]): Outcome {
     const { ledger } = this;
     const plan = { name: "upgrade", sequence: ledger.modules.upgrades.nextSequence, height: ledger.height + 2, modules };
-    const signature = signEd25519(VALIDATOR_SEED, planSigningBytes(ledger.chainId, plan));
-    this.must(["venue", planOperations({ plan, signatures: [{ publicKey: VALIDATOR_KEY, signature }] })]);
+    this.must(["venue", signedPlanOf(ledger, plan)]);
     return this.run();
   }
 
@@ -280,6 +279,12 @@ export class MarginWorld {
   contract(market: number = BTC): Output<"contracts">["contracts"][number] {
     return this.query("contracts", {}).contracts.find((contract) => contract.market === market) as Output<"contracts">["contracts"][number];
   }
+}
+
+/** The operation that submits a plan, with the validator's signature. */
+export function signedPlanOf({ chainId }: Ledger, plan: UpgradePlan): readonly Operation[] {
+  const signature = signEd25519(VALIDATOR_SEED, planSigningBytes(chainId, plan));
+  return planOperations({ plan, signatures: [{ publicKey: VALIDATOR_KEY, signature }] });
 }
 
 export const activeOf = ({ modules }: Ledger, { id }: ModuleApi): ActiveModule =>

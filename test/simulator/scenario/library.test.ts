@@ -27,7 +27,7 @@ t.test("chaos scenarios: in the simulator, each comes to what it expects", async
     if (!file.includes("/drills/")) continue;
     const read = findScenario(name);
     // Their modules' cluster.test.ts runs these, and also counts what happens in them.
-    if (["relayers", "peer_epochs", "peer_forks", "home_down", "auction_epoch"].includes(name)) continue;
+    if (["relayers", "peer_epochs", "peer_forks", "home_down", "auction_epoch", "midpoint_jump"].includes(name)) continue;
     t.equal(read.ok ? runScenario(read.scenario).violation : read, undefined, name);
   }
 });

@@ -8,6 +8,10 @@ import { REPORTERS_MIN } from "../../../../types/oracles/feeds.ts";
 
 export interface HiddenSettings {
   readonly orders: number;
+  /** The orders go to a midpoint pool, and not to a ladder. */
+  readonly isMidpoint: boolean;
+  /** So many of the accounts are the auction's. */
+  readonly ofAuction: number;
   readonly owners: number;
   /** The price falls by so many percent, within so many seconds. */
   readonly drop: { readonly percent: number; readonly seconds: number };
@@ -22,10 +26,15 @@ const WIND_UP_MS = 10_000;
 
 export const testnet: ModuleTestnet<HiddenSettings> = {
   options: {
+    "midpoint-orders": {
+      type: "string",
+      value: "N",
+      about: `orders in each hidden auction at the oracle's mid, ${AUCTION_ORDERS_MIN} to ${ORDERS_MAX} (0)`,
+    },
     "hidden-orders": {
       type: "string",
       value: "N",
-      about: `encrypted orders in each auction of a hidden pool, ${AUCTION_ORDERS_MIN} to ${ORDERS_MAX} (0)`,
+      about: `orders in each hidden auction with a ladder of prices, ${AUCTION_ORDERS_MIN} to ${ORDERS_MAX} (0)`,
     },
     "private-margin": {
       type: "string",
@@ -39,16 +48,18 @@ export const testnet: ModuleTestnet<HiddenSettings> = {
     },
     "price-drop-seconds": { type: "string", value: "N", about: "how long that fall takes; 0 for a jump (one for each percent)" },
   },
-  help: { example: "sealstone testnet --hidden-orders 10 --private-margin 6 --price-drop 10 --duration 30  # hidden amounts" },
+  help: { example: "sealstone testnet --midpoint-orders 10 --private-margin 6 --price-drop 10 --duration 30  # hidden amounts" },
   parameters: { accountFee: 1_000n, patienceMs: PATIENCE_MS, pools: "" },
   plan(values, { application }) {
     const countOf = (name: string, max: number, fallback = 0): number =>
       integerOf(values[name] as string | undefined, { name: `--${name}`, min: 0, max, fallback });
-    const [orders, owners] = [countOf("hidden-orders", ORDERS_MAX), countOf("private-margin", OWNERS.max)];
+    const [atMid, inLadder] = [countOf("midpoint-orders", ORDERS_MAX), countOf("hidden-orders", ORDERS_MAX)];
+    const [orders, owners, isMidpoint] = [atMid + inLadder, countOf("private-margin", OWNERS.max), atMid > 0];
     const percent = countOf("price-drop", DROP_PERCENT_MAX);
-    const flag = orders > 0 ? "--hidden-orders" : "--private-margin";
+    const flag = isMidpoint ? "--midpoint-orders" : orders > 0 ? "--hidden-orders" : "--private-margin";
     const mistakes: readonly (readonly [isMade: boolean, message: string])[] = [
-      [orders > 0 && orders < AUCTION_ORDERS_MIN, `--hidden-orders must be at least ${AUCTION_ORDERS_MIN}: an auction with fewer is void`],
+      [isMidpoint && inLadder > 0, "--midpoint-orders goes without --hidden-orders: both open a pool on one market"],
+      [orders > 0 && orders < AUCTION_ORDERS_MIN, `${flag} must be at least ${AUCTION_ORDERS_MIN}: an auction with fewer is void`],
       [owners > 0 && owners < OWNERS.min, `--private-margin must be at least ${OWNERS.min}`],
       [percent > 0 && owners === 0, "--price-drop needs --private-margin"],
       [percent === 0 && values["price-drop-seconds"] !== undefined, "--price-drop-seconds needs --price-drop"],
@@ -61,10 +72,17 @@ export const testnet: ModuleTestnet<HiddenSettings> = {
     const [, mistake] = mistakes.find(([isMade]) => isMade) ?? [];
     if (mistake !== undefined) throw usageFailure(mistake);
     if (orders + owners === 0) return undefined;
+    const ofAuction = orders === 0 ? 0 : orders + 1 + (isMidpoint ? REPORTERS_MIN : 0);
     return {
-      settings: { orders, owners, drop: { percent, seconds: countOf("price-drop-seconds", DROP_SECONDS_MAX, percent) } },
-      // A maker for the spot book; reporters and a taker for the margin pool.
-      accounts: (orders > 0 ? orders + 1 : 0) + (owners > 0 ? owners + REPORTERS_MIN + 1 : 0),
+      settings: {
+        orders,
+        isMidpoint,
+        ofAuction,
+        owners,
+        drop: { percent, seconds: countOf("price-drop-seconds", DROP_SECONDS_MAX, percent) },
+      },
+      // A maker for the spot book, and reporters for its index; reporters and a taker for the margin pool.
+      accounts: ofAuction + (owners > 0 ? owners + REPORTERS_MIN + 1 : 0),
       extraAssets: orders > 0 ? 1 : 0,
       activates: true,
       ...(percent > 0 && { parameters: { patienceMs: WIND_UP_MS } }),

@@ -10,15 +10,13 @@ import { FEE_ASSET } from "../../../../testnet/parameters.ts";
 import type { FundedAccount } from "../../../../testnet/transactions.ts";
 import { assert } from "../../../../types/assert.ts";
 import { DEFAULT_CONTRACT_FEES } from "../../../../types/margin/contracts.ts";
-import { encodeReporters, JUMP_PPM_DEFAULT, REPORTERS_MIN } from "../../../../types/oracles/feeds.ts";
+import { REPORTERS_MIN } from "../../../../types/oracles/feeds.ts";
 import { margin } from "../../../margin/api.ts";
 import { CAP_UNITS, INITIAL_PPM, stepsAt } from "../../../margin/sim/testnet/parameters.ts";
 import { UNIT } from "../../../markets/sim/testnet/parameters.ts";
-import { oracles } from "../../../oracles/api.ts";
-import { runReporters } from "../../../oracles/sim/testnet/run.ts";
 import { eventsSince, readValue } from "../../../oracles/sim/testnet/senders.ts";
 import type { HiddenSettings } from "./index.ts";
-import { audit, type Delays, delaysOf, openPool, type Part, type Traffic, type User } from "./wallets.ts";
+import { audit, type Delays, delaysOf, openFeed, openPool, type Part, type Traffic, type User } from "./wallets.ts";
 
 export interface PrivateMarginSummary {
   readonly deals: number;
@@ -47,6 +45,8 @@ interface Run {
 /** No other traffic reports this feed, so its price is ours to move. */
 const FEED = { symbol: "GOLD/USD", price: 2_000, decimals: 2 } as const;
 const DEPOSITS = { owner: "10000", taker: "1000000" } as const;
+/** HO38: a taker that comes late may pay this much beyond the market's price. */
+const ADVANCE_MAX = "10000";
 /** A lot is worth 20 units. */
 const DEAL_LOTS_MAX = 20;
 const POSITION_LOTS_MAX = 400;
@@ -92,19 +92,10 @@ export async function startMargin(traffic: Traffic, accounts: readonly FundedAcc
 }
 
 /** Lists a perpetual whose index follows `price`, as these accounts report it. Returns its market once it has a mark. */
-export async function openPerpetual(
-  { senders, venue, until }: Traffic,
-  accounts: readonly FundedAccount[],
-  price: () => number,
-): Promise<number> {
-  const modules = venue.use(oracles).use(margin);
-  const { symbol, decimals } = FEED;
-  const reporters = encodeReporters(accounts.map(({ account }) => account));
-  await senders.require(venue, [modules.oracles.operations.setFeed({ symbol, decimals, jumpPpm: JUMP_PPM_DEFAULT, reporters })]);
-  const readFeed = async () => readValue(await modules.oracles.feeds({}))?.feeds.find((each) => each.symbol === symbol);
-  const { feed } = await until("the feed opens", readFeed);
-  senders.own(runReporters(senders, accounts.map(senders.clientOf), { feeds: [{ feed, symbol, decimals, price }], lying: 0 }));
-  await until("the feed has a valid index", async () => (await readFeed())?.status === "valid" || undefined);
+export async function openPerpetual(traffic: Traffic, accounts: readonly FundedAccount[], price: () => number): Promise<number> {
+  const { senders, venue, until } = traffic;
+  const modules = venue.use(margin);
+  const feed = await openFeed(traffic, accounts, { ...FEED, price });
   const terms = { feed, ...stepsAt(FEED), asset: FEE_ASSET, initialPpm: INITIAL_PPM, capUnits: CAP_UNITS, ...DEFAULT_CONTRACT_FEES };
   const opening = [admitAsset({ asset: FEE_ASSET, grainDigits: 0, unit: UNIT }), modules.margin.operations.openContract(terms)];
   await senders.require(venue, opening, ["assetAdmitted", "contractExists"]);
@@ -148,7 +139,7 @@ function startKeeper({ traffic, pool, takeovers }: Run, user: User, take: boolea
     if (event.type !== "taken" || takeovers.length >= TAKEOVERS_KEPT_MAX) return;
     takeovers.push(...event.positions.map(({ owner }) => ({ owner, doneMs: Date.now() })));
   };
-  traffic.senders.own(traffic.attempt(user.hidden.keep({ pool, take, onEvent, signal: traffic.senders.signal })));
+  traffic.senders.own(traffic.attempt(user.hidden.keep({ pool, take, advanceMax: ADVANCE_MAX, onEvent, signal: traffic.senders.signal })));
 }
 
 async function conclude({ traffic, pool, times, takeovers }: Run, users: readonly User[]): Promise<ModuleReport> {

@@ -2,6 +2,7 @@
 
 import { HiddenContext } from "../../../../client/hidden/context.ts";
 import { type HiddenClient, hidden } from "../../../../client/hidden/index.ts";
+import type { StoredPool } from "../../../../client/hidden/views.ts";
 import { equityAt, leastEquity } from "../../../../client/hidden/wallet.ts";
 import type { Client, ClientExtension } from "../../../../client/modules/client.ts";
 import { ClientError } from "../../../../client/modules/errors.ts";
@@ -10,9 +11,12 @@ import { loadBlsSuite } from "../../../../node/machine/bls_suite.ts";
 import type { ModuleContext, ModuleReport } from "../../../../testnet/module_testnet.ts";
 import { operatorOf } from "../../../../testnet/network_files.ts";
 import type { FundedAccount } from "../../../../testnet/transactions.ts";
-import type { HiddenInput } from "../../../../types/hidden/hidden.ts";
+import type { ListedPool } from "../../../../types/hidden/pool_list.ts";
 import { moduleAccountOf } from "../../../../types/modules/table_layout.ts";
+import { encodeReporters, JUMP_PPM_DEFAULT } from "../../../../types/oracles/feeds.ts";
 import { entriesOf } from "../../../margin/sim/testnet/conserved.ts";
+import { oracles } from "../../../oracles/api.ts";
+import { runReporters } from "../../../oracles/sim/testnet/run.ts";
 import { createSenders, quantileOf, readValue, type Senders } from "../../../oracles/sim/testnet/senders.ts";
 import { hidden as api } from "../../api.ts";
 
@@ -82,12 +86,31 @@ export async function createTraffic(context: ModuleContext): Promise<Traffic> {
   };
 }
 
+/** Has these accounts report `price`. Returns the feed's number once it has a valid index. */
+export async function openFeed(
+  { senders, venue, until }: Traffic,
+  accounts: readonly FundedAccount[],
+  { symbol, decimals, price }: { readonly symbol: string; readonly decimals: number; readonly price: () => number },
+): Promise<number> {
+  const module = venue.use(oracles).oracles;
+  const reporters = encodeReporters(accounts.map(({ account }) => account));
+  await senders.require(venue, [module.operations.setFeed({ symbol, decimals, jumpPpm: JUMP_PPM_DEFAULT, reporters })]);
+  const readFeed = async () => readValue(await module.feeds({}))?.feeds.find((each) => each.symbol === symbol);
+  const { feed } = await until("the feed opens", readFeed);
+  senders.own(runReporters(senders, accounts.map(senders.clientOf), { feeds: [{ feed, symbol, decimals, price }], lying: 0 }));
+  await until("the feed has a valid index", async () => (await readFeed())?.status === "valid" || undefined);
+  return feed;
+}
+
 /** Returns the market's live pool, which a resumed network has already. */
-export async function openPool({ senders, venue, until }: Traffic, terms: HiddenInput<"openPool">): Promise<number> {
+export async function openPool({ senders, venue, until }: Traffic, { feed, ...terms }: ListedPool): Promise<number> {
   const { module } = venue.hidden;
-  const find = async () => (await venue.secrets.pools()).findLast(({ market, isLive }) => market === terms.market && isLive)?.pool;
+  const isWanted = ({ market, isLive, kind, hasIndex }: StoredPool): boolean =>
+    market === terms.market && isLive && (kind === "margin" || hasIndex === (feed !== undefined));
+  const find = async () => (await venue.secrets.pools()).findLast(isWanted)?.pool;
+  const opening = feed === undefined ? module.operations.openPool(terms) : module.operations.openMidpoint({ ...terms, feed });
   await until("the validators make their sealing key", async () => (readValue(await module.status({}))?.sharing ?? 0) || undefined);
-  if ((await find()) === undefined) await senders.require(venue, [module.operations.openPool(terms)]);
+  if ((await find()) === undefined) await senders.require(venue, [opening]);
   return until("the pool opens", find);
 }
 
@@ -108,14 +131,23 @@ export async function audit({ venue }: Traffic, pool: number, users: readonly Us
 async function findError(venue: User, pool: number, users: readonly User[]): Promise<string | undefined> {
   const states = await Promise.all(users.map((user) => user.secrets.readOwn(pool)));
   const { stored } = await venue.secrets.read(pool);
+  // HO37: the pool still has what it charged its debtors.
+  const claims = ((await venue.secrets.version()) > 1 && readValue(await venue.hidden.module.detailsOf({ pool }))?.claims) || [];
+  const claimedOf = (owner: string): bigint => claims.reduce((sum, { debtor, grains }) => sum + (debtor === owner ? grains : 0n), 0n);
   for (const asset of ["size", "cash"] as const) {
-    const sum = states.reduce((total, { wallet }) => total + wallet.held[asset].amount, 0n);
+    const sum = states.reduce(
+      (total, { wallet }) => total + wallet.held[asset].amount + (asset === "cash" ? claimedOf(wallet.owner) : 0n),
+      0n,
+    );
     if (sum !== BigInt(stored[`${asset}Held`])) return `the accounts have ${sum} of ${asset}, and the pool ${stored[`${asset}Held`]}`;
   }
   for (const { wallet, member } of states) {
-    const least = member?.band ? leastEquity(wallet.held, member.band) : equityAt(wallet.held, stored.value);
+    const least = member?.band ? leastEquity(wallet.held, member.band) : equityAt(wallet.held, stored.value) + claimedOf(wallet.owner);
     if (least < 0n || (stored.kind === "auction" && wallet.held.size.amount < 0n)) return `the account ${wallet.owner} is not solvent`;
-    if (member?.band && (stored.value < member.band.low || stored.value > member.band.high)) return "the pool's value has left a band";
+    // HO34: v may pass the edge at which an opened position gains.
+    const [band, lots] = [member?.band, member?.lots ?? 0];
+    if (band && ((lots >= 0 && stored.value < band.low) || (lots <= 0 && stored.value > band.high)))
+      return "the pool's value has left a band";
   }
   const pools = (await entriesOf(venue.hidden.module.pools)).map(({ value }) => value);
   for (const asset of new Set([stored.sizeAsset, stored.cashAsset])) {

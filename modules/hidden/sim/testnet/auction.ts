@@ -1,4 +1,5 @@
-/** `--hidden-orders`: traders send an encrypted order to each auction, and their fills are compared with a plain auction's (HO24). */
+/** `--midpoint-orders` and `--hidden-orders`: traders send an encrypted order to each auction, and their fills are compared with a plain
+ *  auction's (HO24). */
 
 import { formatPrice, formatSize } from "../../../../client/catalog.ts";
 import { POLL_MS, type PoolState } from "../../../../client/hidden/context.ts";
@@ -9,19 +10,22 @@ import type { FundedAccount } from "../../../../testnet/transactions.ts";
 import { assert } from "../../../../types/assert.ts";
 import { COLLECT_MS } from "../../../../types/hidden/terms.ts";
 import { markets } from "../../../../types/markets/declaration.ts";
+import { REPORTERS_MIN } from "../../../../types/oracles/feeds.ts";
 import { baseAssetOf, FIRST_PRICE, LOT, TICK_VALUE, UNIT } from "../../../markets/sim/testnet/parameters.ts";
+import { oracles } from "../../../oracles/api.ts";
 import { pause } from "../../../oracles/node/reporter/source.ts";
+import type { FeedsRun } from "../../../oracles/sim/testnet/run.ts";
 import { readValue } from "../../../oracles/sim/testnet/senders.ts";
 import { equalsPlain, type PlainLimit } from "./plain_auction.ts";
-import { audit, type Delays, delaysOf, openPool, type Part, type Traffic, type User } from "./wallets.ts";
+import { audit, type Delays, delaysOf, openFeed, openPool, type Part, type Traffic, type User } from "./wallets.ts";
 
-export interface HiddenBookSummary {
+export interface HiddenAuctionSummary {
   /** Those that settled, and those with orders that were void. */
   readonly auctions: number;
   readonly void: number;
   /** In the base asset. */
   readonly volume: number;
-  /** Sixteen for each auction. */
+  /** Two for each auction, or sixteen with a ladder. */
   readonly sumsOpened: number;
   /** Every settled auction had the price, volume and fills of a plain one. Null: none could be compared. */
   readonly equalsPlain: boolean | null;
@@ -31,7 +35,7 @@ export interface HiddenBookSummary {
   readonly settleMs: Delays;
 }
 
-interface Book {
+interface Run {
   readonly traffic: Traffic;
   readonly pool: number;
   readonly traders: readonly User[];
@@ -48,17 +52,24 @@ const DEPOSITS = { size: "200000", cash: "2000000" } as const;
 const LIGHT_COLLECT_MS = 120_000;
 const DELAYS_KEPT_MAX = 10_000;
 
-export async function startBook(traffic: Traffic, accounts: readonly FundedAccount[]): Promise<Part> {
-  const [maker, ...traders] = accounts.map(traffic.userOf);
+export async function startAuction(
+  traffic: Traffic,
+  accounts: readonly FundedAccount[],
+  { isMidpoint }: { readonly isMidpoint: boolean },
+): Promise<Part> {
+  const reporters = accounts.slice(0, isMidpoint ? REPORTERS_MIN : 0);
+  const [maker, ...traders] = accounts.slice(reporters.length).map(traffic.userOf);
   assert(maker !== undefined, "the plan asks for a maker");
   // One thread makes all proofs, and the chain verifies about two a second (HO9).
   const { isLight, isMeasured } = traffic.context;
   const collectMs = Math.max(2_000 + 800 * traders.length, isLight === true ? LIGHT_COLLECT_MS : isMeasured ? 0 : COLLECT_MS.default);
-  const pool = await openPool(traffic, { market: await quotedMarket(traffic, maker), ...POOL_TERMS, collectMs });
+  const market = await quotedMarket(traffic, maker);
+  const index = isMidpoint && { feed: await feedOf(traffic, market, reporters) };
+  const pool = await openPool(traffic, { market, ...POOL_TERMS, collectMs, ...index });
   await Promise.all(traders.map((trader) => fund(traffic, pool, trader)));
-  const book: Book = { traffic, pool, traders, totals: { auctions: 0, void: 0, lots: 0, sums: 0, compared: 0, equal: 0 }, settleMs: [] };
+  const run: Run = { traffic, pool, traders, totals: { auctions: 0, void: 0, lots: 0, sums: 0, compared: 0, equal: 0 }, settleMs: [] };
   traffic.context.say(`${traders.length} traders send hidden orders to pool ${pool}, whose auctions collect for ${collectMs / 1_000} s`);
-  return { begin: () => traffic.senders.repeat(POLL_MS, () => traffic.attempt(joinAuction(book))), conclude: () => conclude(book) };
+  return { begin: () => traffic.senders.repeat(POLL_MS, () => traffic.attempt(joinAuction(run))), conclude: () => conclude(run) };
 }
 
 /** The first spot market, with a quote of our own unless the markets' traffic makes them. */
@@ -81,6 +92,17 @@ async function quotedMarket({ senders, venue, context }: Traffic, maker: User): 
   return market;
 }
 
+/** The feed with the market's symbol. Unless the oracles' traffic reports it, these accounts report the market's first price. */
+async function feedOf(traffic: Traffic, number: number, reporters: readonly FundedAccount[]): Promise<number> {
+  const { venue, context, until } = traffic;
+  const market = await until("the market is listed", async () =>
+    (await venue.secrets.readCatalog()).markets.find((each) => each.market === number),
+  );
+  const { symbol } = market;
+  const running = (context.earlier.get(oracles.name) as FeedsRun | undefined)?.feeds.find((each) => each.symbol === symbol);
+  return running?.feed ?? openFeed(traffic, reporters, { symbol, decimals: 4, price: () => Number(formatPrice(market, FIRST_PRICE)) });
+}
+
 async function fund({ how }: Traffic, pool: number, trader: User): Promise<void> {
   const { member, market } = await trader.secrets.readOwn(pool);
   if (member !== undefined) return;
@@ -89,8 +111,8 @@ async function fund({ how }: Traffic, pool: number, trader: User): Promise<void>
 }
 
 /** Does nothing unless an auction has at least half of its time left. */
-async function joinAuction(book: Book): Promise<void> {
-  const { traffic, pool, traders, totals } = book;
+async function joinAuction(run: Run): Promise<void> {
+  const { traffic, pool, traders, totals } = run;
   const { venue, senders, how } = traffic;
   const { stored, market } = await venue.secrets.read(pool);
   const { auction } = stored;
@@ -106,7 +128,7 @@ async function joinAuction(book: Book): Promise<void> {
   });
   const orders = (await Promise.all(sending)).flat();
   await pause(Math.max(0, auction.closesAtMs - Date.now()), senders.signal);
-  const ended = await endOf(book, auction.number);
+  const ended = await endOf(run, auction.number);
   const seenMs = Date.now();
   if (ended === undefined) return;
   const minHeight = ended.height;
@@ -118,20 +140,20 @@ async function joinAuction(book: Book): Promise<void> {
   totals.auctions++;
   totals.lots += result.volume;
   totals.sums += result.sums.length;
-  if (book.settleMs.length < DELAYS_KEPT_MAX) book.settleMs.push(seenMs - auction.closesAtMs);
+  if (run.settleMs.length < DELAYS_KEPT_MAX) run.settleMs.push(seenMs - auction.closesAtMs);
   // On a testnet that stays up, users send orders too.
   if (result.orders !== orders.length) return;
   const filled = orders.map(async ({ trader, limits }) => {
     readValue(await trader.hidden.module.status({}, { minHeight }));
     return { limits, added: (await trader.secrets.readOwn(pool)).wallet.added };
   });
-  const isEqual = equalsPlain(await Promise.all(filled), { ...stored, ...auction }, result);
+  const isEqual = equalsPlain(await Promise.all(filled), { ...stored, ...auction, prices: result.prices }, result);
   totals.compared++;
   totals.equal += Number(isEqual);
 }
 
 /** Undefined if the run ends first. */
-async function endOf({ traffic: { venue, senders }, pool }: Book, number: number): Promise<PoolState | undefined> {
+async function endOf({ traffic: { venue, senders }, pool }: Run, number: number): Promise<PoolState | undefined> {
   for (; !senders.signal.aborted; await pause(POLL_MS / 2, senders.signal)) {
     const state = await venue.secrets.read(pool);
     if (state.stored.auction?.number !== number) return state;
@@ -139,17 +161,19 @@ async function endOf({ traffic: { venue, senders }, pool }: Book, number: number
   return undefined;
 }
 
-/** Buyers and sellers alternate, and every third trader also quotes the other side. Most limits cross the middle. */
+/** Buyers and sellers alternate, and every third trader also quotes the other side. Most limits cross the middle. A midpoint
+ *  auction's two prices are the ends of its range. */
 function drawLimits(prices: readonly number[], index: number): PlainLimit[] {
   const below = (end: number): number => Math.floor(Math.random() * end);
   const sides = index % 3 === 2 ? [true, false] : [index % 2 === 0];
-  return sides.map((isBuy) => ({ isBuy, lots: 1 + below(ORDER_LOTS_MAX), price: prices[(isBuy ? 3 : 0) + below(5)] ?? 0 }));
+  const positionOf = (isBuy: boolean): number => (prices.length === 2 ? Number(isBuy) : (isBuy ? 3 : 0) + below(5));
+  return sides.map((isBuy) => ({ isBuy, lots: 1 + below(ORDER_LOTS_MAX), price: prices[positionOf(isBuy)] ?? 0 }));
 }
 
-async function conclude({ traffic, pool, traders, totals, settleMs }: Book): Promise<ModuleReport> {
+async function conclude({ traffic, pool, traders, totals, settleMs }: Run): Promise<ModuleReport> {
   const error = await audit(traffic, pool, traders);
   const { market } = await traffic.venue.secrets.read(pool);
-  const summary: HiddenBookSummary = {
+  const summary: HiddenAuctionSummary = {
     auctions: totals.auctions,
     void: totals.void,
     volume: Number(formatSize(market, totals.lots)),
