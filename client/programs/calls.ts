@@ -4,6 +4,7 @@ import { codeHashOf, programIdOf } from "../../crypto/program_ids.ts";
 import { meantHint } from "../../types/near.ts";
 import type { MethodDescription } from "../../types/programs/arguments.ts";
 import * as limits from "../../types/programs/limits.ts";
+import { adaptCode } from "../../types/programs/wasm/adapter.ts";
 import { describeUnits } from "../modules/assets.ts";
 import type { Client } from "../modules/client.ts";
 import { ClientError, checkKeys, inputError, orThrow, show } from "../modules/errors.ts";
@@ -45,11 +46,20 @@ async function statusOf({ reader }: Parts) {
   return status;
 }
 
-export async function upload(parts: Parts, code: Uint8Array, options?: OperationOptions): Promise<string> {
+/** VM17: the bytes to upload. */
+function adapted(original: Uint8Array): Uint8Array {
+  const expected = `Code is a Uint8Array of 1 to ${limits.CODE_BYTES_MAX} bytes of WebAssembly`;
+  if (!(original instanceof Uint8Array) || original.length === 0) throw inputError(`${expected}.`);
+  const result = adaptCode(original);
+  if (result.ok) return result.code;
+  if (original.length > limits.CODE_BYTES_MAX) throw inputError(`${expected}, once it is adapted: ${result.reason}.`);
+  throw refusal("The code was not sent", "badCode", result.reason);
+}
+
+export async function upload(parts: Parts, original: Uint8Array, options?: OperationOptions): Promise<string> {
   const { client, reader } = parts;
   const { raw } = reader;
-  if (!(code instanceof Uint8Array) || code.length === 0 || code.length > limits.CODE_BYTES_MAX)
-    throw inputError(`Code is a Uint8Array of 1 to ${limits.CODE_BYTES_MAX} bytes of WebAssembly.`);
+  const code = adapted(original);
   const [hash, owner] = [codeHashOf(code), senderOf(parts)];
   if (readValue(await raw.codes.get({ hash })) !== undefined) return hash;
   const { isOpen, deployers, gasPrice, codes } = await statusOf(parts);

@@ -66,7 +66,8 @@ export type ProgramMethods = ReadonlyMap<string, MethodDescription | undefined>;
 
 /** What `use(program)` adds to a client. A program is named by its name or its account. The methods throw ClientError. */
 export interface ProgramClient {
-  /** Uploads and installs code unless the chain has it, and returns its hash. */
+  /** Uploads and installs code unless the chain has it, and returns its hash. Code that the chain would refuse, such as a plain
+   *  build of Rust, is adapted first, and the hash is that of the result. */
   upload(code: Uint8Array, options?: OperationOptions): Promise<string>;
   /** Uploads the code if need be, creates a program from it, and runs its `init`. */
   deploy(deployment: ProgramDeployment, options?: OperationOptions): Promise<Receipt & Pick<ProgramRecord, "name" | "account" | "code">>;

@@ -16,7 +16,11 @@ export const GATE_ENVIRONMENT: Readonly<Record<string, string>> = {
 /** Where .ci/run installs the optional peers and programs. */
 const INSTALLED = join(homedir(), ".cache");
 const PEERS = join(INSTALLED, "sealstone-peers", "node_modules");
-const PROGRAMS = [join(INSTALLED, "sealstone-engines", "bin"), join(INSTALLED, "sealstone-workerd", "node_modules", ".bin")];
+const PROGRAMS = [
+  join(INSTALLED, "sealstone-engines", "bin"),
+  join(INSTALLED, "sealstone-workerd", "node_modules", ".bin"),
+  join(homedir(), ".cargo", "bin"),
+];
 
 /** Long tasks find what .ci/run has installed. Quick ones never find its peers, since some test what users see without them. */
 export function environmentOf({ hasPeers }: { readonly hasPeers: boolean }): Readonly<Record<string, string | undefined>> {

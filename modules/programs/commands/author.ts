@@ -7,25 +7,29 @@ import { sha256 } from "../../../crypto/hashes.ts";
 import { CommandFailure, messageOf, systemCodeOf, usageFailure } from "../../../node/command/failure.ts";
 import { type JsonChoice, printResult } from "../../../node/command/result.ts";
 import { toHex } from "../../../types/bytes.ts";
-import { Refusal } from "../vm/binary.ts";
+import { Refusal } from "../../../types/programs/wasm/binary.ts";
 import { prepare } from "../vm/prepare.ts";
+import { CARGO_BUILD, CARGO_FILE, RUST_TARGET } from "./code_file.ts";
 import { COMPILER_PACKAGE, compileProgram, findCompiler } from "./compiler.ts";
 
 const TEMPLATES = ["counter", "escrow", "vault", "capped-call", "keeper"];
 const SOURCE_FILE = "program.ts";
 const LIBRARY_FILE = "sealstone.ts";
+const RUST_FILES = [CARGO_FILE, "src/lib.rs", "src/sealstone.rs"];
 
 export const AUTHOR_EXAMPLES: Readonly<Record<string, readonly string[]>> = {
-  "program new": ["program new", "program new my-vault --example vault"],
+  "program new": ["program new", "program new my-vault --example vault", "program init --rust"],
   "program build": ["program build", "program build my-vault --out vault.wasm"],
 };
 
 export function addAuthorCommands(group: Command): void {
   group
     .command("new")
+    .alias("init")
     .description("write the source of a program, and the library that it imports")
     .argument("[directory]", "where to write; no file is replaced", ".")
     .addOption(new Option("--example <name>", "the program to start from").choices(TEMPLATES).default("counter"))
+    .addOption(new Option("--rust", "write the counter in Rust, for cargo").conflicts("example"))
     .action(writeProgram);
   group
     .command("build")
@@ -36,27 +40,34 @@ export function addAuthorCommands(group: Command): void {
 }
 
 /** The files end in .as here, so that no tool takes them for TypeScript. */
-export const readGuestSource = (name: string): string =>
-  readFileSync(new URL(`../guest/${name.replace("-", "_")}.as`, import.meta.url), "utf8");
+export const readGuestSource = (name: string): string => readGuestFile(`${name.replace("-", "_")}.as`);
+
+const readGuestFile = (path: string): string => readFileSync(new URL(`../guest/${path}`, import.meta.url), "utf8");
 
 /** The library is copied, so that the same source gives the same code after an update of this package. */
-function writeProgram(directory: string, { example, json }: JsonChoice & { readonly example: string }): void {
-  const texts = { [SOURCE_FILE]: readGuestSource(example), [LIBRARY_FILE]: readGuestSource("sealstone") };
+function writeProgram(directory: string, { example, rust, json }: JsonChoice & { readonly example: string; readonly rust?: true }): void {
+  const texts = rust
+    ? Object.fromEntries(RUST_FILES.map((name) => [name, readGuestFile(`rust/${name}`)]))
+    : { [SOURCE_FILE]: readGuestSource(example), [LIBRARY_FILE]: readGuestSource("sealstone") };
   const files = Object.keys(texts);
   withFiles(directory, () => {
     const taken = files.filter((name) => lstatSync(join(directory, name), { throwIfNoEntry: false }) !== undefined);
     if (taken.length > 0) throw usageFailure(`${resolve(directory)} already has ${taken.join(" and ")}; name another directory`);
-    mkdirSync(directory, { recursive: true });
+    mkdirSync(rust ? join(directory, "src") : directory, { recursive: true });
     for (const [name, text] of Object.entries(texts)) writeFileSync(join(directory, name), text, { flag: "wx" });
   });
-  const next = [...(findCompiler() === undefined ? [`npm install ${COMPILER_PACKAGE}`] : []), "sealstone program build"];
-  const text = `Wrote ${files.join(" and ")} in ${resolve(directory)}.\n\nNext, in that directory:\n  ${next.join("\n  ")}`;
+  const next = rust
+    ? [`rustup target add ${RUST_TARGET}`, CARGO_BUILD, "sealstone program deploy --from 0"]
+    : [...(findCompiler() === undefined ? [`npm install ${COMPILER_PACKAGE}`] : []), "sealstone program build"];
+  const text = `Wrote ${files.slice(0, -1).join(", ")} and ${files.at(-1)} in ${resolve(directory)}.\n\nNext, in that directory:\n  ${next.join("\n  ")}`;
   printResult({ directory: resolve(directory), files, next }, { json, text, pipe: "text" });
 }
 
 async function buildProgram(given: string, { out, json }: JsonChoice & { readonly out?: string }): Promise<void> {
   const find = (path: string) => withFiles(path, () => statSync(path, { throwIfNoEntry: false }));
   const source = find(given)?.isDirectory() ? join(given, SOURCE_FILE) : given;
+  if (source !== given && find(source) === undefined && find(join(given, CARGO_FILE)) !== undefined)
+    throw usageFailure(`${resolve(given)} is a Cargo project; build it with "${CARGO_BUILD}"`);
   if (find(source) === undefined) throw usageFailure(`${source} does not exist; name a program, or write one with "sealstone program new"`);
   if (!source.endsWith(".ts")) throw usageFailure(`${source} is not AssemblyScript, whose files end in .ts`);
   const file = out ?? source.replace(/\.ts$/, ".wasm");

@@ -1,32 +1,29 @@
 /** `sealstone program deploy`, `upload`, `call` and `view`. */
 
-import { readFileSync, statSync } from "node:fs";
-import { basename, dirname, join, resolve } from "node:path";
+import { basename, dirname, resolve } from "node:path";
 import { type ProgramArguments, type ProgramClient, type ProgramOutput, program } from "../../../client/programs/index.ts";
 import { clientOf, orFail, sent } from "../../../node/cli/client.ts";
 import { readSigner, resolveAccount, type SignerChoice } from "../../../node/cli/testnet_account.ts";
-import { messageOf, usageFailure } from "../../../node/command/failure.ts";
+import { usageFailure } from "../../../node/command/failure.ts";
 import { integerOf } from "../../../node/command/options.ts";
 import { formatTable, printResult } from "../../../node/command/result.ts";
 import { toHex, tryFromHex } from "../../../types/bytes.ts";
 import { type MethodDescription, parseMethods } from "../../../types/programs/arguments.ts";
-import { CODE_BYTES_MAX, FUEL_MAX, isProgramName, NAME_RULE } from "../../../types/programs/limits.ts";
+import { FUEL_MAX, isProgramName, NAME_RULE } from "../../../types/programs/limits.ts";
 import { descriptionOf } from "../description.ts";
-import { type Prepared, prepare } from "../vm/index.ts";
+import { CODE_FILE, preparedOf, readCode } from "./code_file.ts";
 import type { ReadChoice } from "./records.ts";
 
 type InputChoice = ReadChoice & { readonly pay?: string; readonly input?: string };
 type SendChoice = InputChoice & SignerChoice & { readonly fuel?: string; readonly depositMax?: string; readonly sealed: boolean };
 
-const CODE_FILE = "program.wasm";
-
 const signingClientOf = async (choice: ReadChoice & SignerChoice): Promise<ProgramClient> =>
   clientOf(choice, await readSigner(choice)).use(program).program;
 
 export async function upload(path: string, choice: ReadChoice & SignerChoice): Promise<void> {
-  const { bytes } = readCode(path);
+  const { bytes, note } = readCode(path);
   const code = await sent((await signingClientOf(choice)).upload(bytes));
-  printResult({ code }, { json: choice.json, text: `The chain has the code ${code}`, pipe: "text" });
+  printResult({ code }, { json: choice.json, text: `The chain has the code ${code}${note}`, pipe: "text" });
 }
 
 export async function deploy(
@@ -36,7 +33,8 @@ export async function deploy(
 ): Promise<void> {
   const [path, words] = first === undefined || /^\w+=/.test(first) ? [".", first === undefined ? [] : [first, ...rest]] : [first, rest];
   const local = /^[0-9a-f]{64}$/i.test(path) ? undefined : readCode(path);
-  const stem = local && basename(local.file) === CODE_FILE ? basename(dirname(resolve(local.file))) : basename(path, ".wasm");
+  const stem =
+    local && basename(local.file) === CODE_FILE ? basename(dirname(resolve(local.file))) : basename(local?.file ?? path, ".wasm");
   const name = choice.name ?? stem.toLowerCase();
   if (!isProgramName(name))
     throw usageFailure(`give --name with ${NAME_RULE}${local === undefined ? "" : `, unlike ${JSON.stringify(name)}`}`);
@@ -54,7 +52,7 @@ export async function deploy(
     account,
     code: codeHash,
   } = await sent(client.deploy({ name, code, ...given, ...termsOf(choice) }, optionsOf(choice)));
-  const text = `Block ${height}: deployed ${name}, with the account ${account}`;
+  const text = `Block ${height}: deployed ${name}, with the account ${account}${local?.note ?? ""}`;
   printResult({ hash, height, name, account, code: codeHash }, { json: choice.json, text, pipe: "text" });
 }
 
@@ -123,23 +121,4 @@ async function argumentsOf(
     args.set(name, isAccount ? await resolveAccount(value, { name, node }) : value);
   }
   return { pay, args: Object.fromEntries(args) };
-}
-
-function readCode(path: string): { readonly file: string; readonly bytes: Uint8Array; readonly prepared: Prepared } {
-  let [file, bytes] = [path, new Uint8Array(0)];
-  try {
-    if (statSync(path).isDirectory()) file = join(path, CODE_FILE);
-    const stats = statSync(file);
-    if (!stats.isFile() || stats.size > CODE_BYTES_MAX) throw new RangeError(`code is a file of at most ${CODE_BYTES_MAX} bytes`);
-    bytes = new Uint8Array(readFileSync(file));
-  } catch (error) {
-    throw usageFailure(`${file} cannot be read (${messageOf(error)}); "sealstone program build" makes a .wasm file`);
-  }
-  return { file, bytes, prepared: preparedOf(bytes, file) };
-}
-
-function preparedOf(bytes: Uint8Array, source: string): Prepared {
-  const result = prepare(bytes);
-  if (result.ok) return result.program;
-  throw usageFailure(`the chain would refuse ${source}: ${result.reason}; "sealstone program build" makes code that it accepts`);
 }

@@ -6,11 +6,11 @@ import { pathToFileURL } from "node:url";
 import { CommandFailure, systemCodeOf, usageFailure } from "../../../node/command/failure.ts";
 import { findPeer } from "../../../node/command/peers.ts";
 import { decodeText } from "../../../node/config/text_file.ts";
-import { START_EXPORT } from "../vm/abi.ts";
-import { type Bytes, join, Reader, SECTION, signed, sized, vector, writeModule } from "../vm/binary.ts";
-import { MEMORY_BYTES } from "../vm/limits.ts";
-import { readSections, readSegment } from "../vm/module_reader.ts";
-import { OP } from "../vm/opcodes.ts";
+import { START_EXPORT } from "../../../types/programs/wasm/abi.ts";
+import { type Bytes, join, Reader, SECTION, signed, sized, vector, writeModule } from "../../../types/programs/wasm/binary.ts";
+import { MEMORY_BYTES } from "../../../types/programs/wasm/limits.ts";
+import { readSections, readSegment } from "../../../types/programs/wasm/module_reader.ts";
+import { OP } from "../../../types/programs/wasm/opcodes.ts";
 
 export const COMPILER_PACKAGE = "assemblyscript@0.28.20";
 

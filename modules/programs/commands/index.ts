@@ -10,7 +10,7 @@ import { call, deploy, upload, view } from "./calls.ts";
 import { list, type ReadChoice, show } from "./records.ts";
 
 const ARGUMENTS = "NAME=VALUE for each argument that the program describes";
-const CODE = "a .wasm file, or a directory with a program.wasm";
+const CODE = "a .wasm file, a directory with a program.wasm or a built Cargo project";
 
 export const commands: ModuleCommands = {
   planDefaults: ({ amountOf }) => ({ deposit: amountOf(0), byteDeposit: amountOf(-4), cellDeposit: amountOf(-2), isOpen: false }),

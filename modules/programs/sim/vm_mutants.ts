@@ -5,7 +5,37 @@ import type { Mutant } from "../../../simulator/mutants/mutant.ts";
 const TESTED = { class: "programs", test: "modules/programs/test/vm.test.ts" } as const;
 const INSTRUMENTER = "modules/programs/vm/instrumenter.ts";
 
+const ADAPTED = { class: "programs", test: "modules/programs/test/adapter.test.ts" } as const;
+const REWRITER = "types/programs/wasm/function_rewriter.ts";
+
 export const VM_MUTANTS: readonly Mutant[] = [
+  {
+    ...ADAPTED,
+    file: "types/programs/wasm/adapter.ts",
+    name: "accepted-code-adapted",
+    rule: "VM17",
+    find: "code: original, isAdapted: false",
+    replace: "code: rewrite(original), isAdapted: false",
+    what: "Code that the chain accepts is rewritten too, so its hash changes.",
+  },
+  {
+    ...ADAPTED,
+    file: REWRITER,
+    name: "host-address-not-shifted",
+    rule: "VM18",
+    find: "transfer: [[0], [2]]",
+    replace: "transfer: [[0]]",
+    what: "The address of a transfer's amount is not shifted, so an adapted program pays what lies elsewhere.",
+  },
+  {
+    ...ADAPTED,
+    file: REWRITER,
+    name: "growth-compared-signed",
+    rule: "VM19",
+    find: "OP.i32GtU",
+    replace: "OP.i32GtS",
+    what: "Growing by 2^31 pages or more succeeds and shrinks the memory, so an allocator gets pages twice.",
+  },
   {
     ...TESTED,
     file: "modules/programs/vm/prepare.ts",

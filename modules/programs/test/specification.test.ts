@@ -7,10 +7,10 @@ import { pathToFileURL } from "node:url";
 import t from "tap";
 import { findPeer } from "../../../node/command/peers.ts";
 import { vectorPath } from "../../../test/support/vectors.ts";
-import { SECTION } from "../vm/binary.ts";
+import { SECTION } from "../../../types/programs/wasm/binary.ts";
+import { VM_LIMITS } from "../../../types/programs/wasm/limits.ts";
+import { readSections } from "../../../types/programs/wasm/module_reader.ts";
 import { FUEL_EXPORT, STACK_EXPORT } from "../vm/instrumenter.ts";
-import { VM_LIMITS } from "../vm/limits.ts";
-import { readSections } from "../vm/module_reader.ts";
 import { prepare, prepareUnder } from "../vm/prepare.ts";
 
 const DIRECTORY = vectorPath("programs/webassembly");

@@ -1,6 +1,6 @@
 /** Programs from outside, on a real validator: the SDK, the commands and the dashboard's page. */
 
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import t from "tap";
@@ -12,6 +12,7 @@ import { checkLayout, DESK, WAIT_MS_MAX, watchErrors } from "../../../test/testn
 import { executable, hasNoBrowser } from "../../../test/testnet/example_page.ts";
 import { exampleCode } from "../examples/index.ts";
 import { scriptCode, steps } from "../sim/script.ts";
+import { LINKED_COUNTER } from "./linked.ts";
 
 t.setTimeout(180_000);
 
@@ -60,6 +61,18 @@ t.test("programs on a validator", { skip: "Deno" in globalThis && "real processe
     const operations = await Promise.all(linked.map((terms) => client.program.operation("script", "run", terms)));
     await t.rejects(client.send(operations, FAST), { reason: "trapped", type: "executed" });
     t.equal((await client.program.cell("script", "01".padEnd(64, "0")))[0], 7);
+  });
+
+  await t.test("VM17: the SDK adapts a linker's module, and the command finds it in a Cargo project", async (t) => {
+    const code = await client.program.upload(LINKED_COUNTER, FAST);
+    await t.rejects(client.program.upload(new Uint8Array(70_000)), { reason: "badInput", message: /not a WebAssembly module/ });
+    const built = join(folder, "crate/target/wasm32-unknown-unknown/release");
+    mkdirSync(built, { recursive: true });
+    writeFileSync(join(folder, "crate/Cargo.toml"), "");
+    t.match(await json("deploy", join(folder, "crate"), "--from", "0"), /cdylib.*cargo build/);
+    writeFileSync(join(built, "tally.wasm"), LINKED_COUNTER);
+    t.has(await json("deploy", join(folder, "crate"), "--from", "0", "--no-sealed"), { name: "tally", code });
+    t.equal((await client.program.view("tally", "add")).output[0], 1);
   });
 
   await t.test("VM23: a node cannot make the SDK sign other arguments, by a false description or by naming other code", async (t) => {

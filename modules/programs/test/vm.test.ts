@@ -5,11 +5,11 @@ import t from "tap";
 import { ed25519PublicKeyOf, signEd25519 } from "../../../crypto/ed25519_noble.ts";
 import { asciiBytes, fromHex, toHex } from "../../../types/bytes.ts";
 import { decodeResult, encodeArguments, parseMethods } from "../../../types/programs/arguments.ts";
+import { join, PREAMBLE, SECTION, sized, vector, writeModule } from "../../../types/programs/wasm/binary.ts";
+import { readModule } from "../../../types/programs/wasm/module_reader.ts";
 import { assemble } from "../vm/assembler.ts";
-import { join, PREAMBLE, SECTION, sized, vector, writeModule } from "../vm/binary.ts";
 import { engine } from "../vm/engine.ts";
 import { checkStackRoom, HOST_IMPORTS, prepare, trap } from "../vm/index.ts";
-import { readModule } from "../vm/module_reader.ts";
 import { hasStackRoom } from "../vm/stack_room.ts";
 import { accountOf, openProgram } from "./memory_host.ts";
 

@@ -8,7 +8,6 @@ import {
   EXTERNAL,
   FUNCTION_TYPE,
   join,
-  Reader,
   SECTION,
   signed,
   sized,
@@ -16,11 +15,11 @@ import {
   VALUE_TYPE,
   vector,
   writeModule,
-} from "./binary.ts";
-import type { FunctionBody, Instruction } from "./function_reader.ts";
-import { ENTRY_FUEL, FRAME_WEIGHT, INLINING_WEIGHT_MAX, VM_LIMITS } from "./limits.ts";
-import type { ParsedModule } from "./module_reader.ts";
-import { isBulk, OP } from "./opcodes.ts";
+} from "../../../types/programs/wasm/binary.ts";
+import type { FunctionBody, Instruction } from "../../../types/programs/wasm/function_reader.ts";
+import { ENTRY_FUEL, FRAME_WEIGHT, INLINING_WEIGHT_MAX, VM_LIMITS } from "../../../types/programs/wasm/limits.ts";
+import { appendEntries, type ParsedModule } from "../../../types/programs/wasm/module_reader.ts";
+import { isBulk, OP } from "../../../types/programs/wasm/opcodes.ts";
 
 /** No program can export these names. */
 export const FUEL_EXPORT = "sealstone.fuel";
@@ -28,11 +27,7 @@ export const STACK_EXPORT = "sealstone.stack";
 
 export function instrument(module: ParsedModule): Uint8Array {
   const sections = new Map<number, Bytes>(module.sections);
-  const append = (id: number, entries: readonly Bytes[]): void => {
-    const reader = new Reader(module.sections.get(id) ?? Uint8Array.of(0));
-    const count = reader.unsigned();
-    sections.set(id, join([unsigned(count + entries.length), reader.bytes.subarray(reader.at), ...entries]));
-  };
+  const append = (id: number, entries: readonly Bytes[]): unknown => sections.set(id, appendEntries(module.sections, id, entries));
   const counter = [VALUE_TYPE.i32, 1, OP.i32Const, 0, OP.end];
   append(SECTION.global, [counter, counter]);
   const exportOf = (name: string, index: number): Bytes => join([sized(asciiBytes(name)), [EXTERNAL.global], unsigned(index)]);

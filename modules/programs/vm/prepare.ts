@@ -1,12 +1,12 @@
 /** VM1: from a user's bytes to code that the runner accepts. The result depends on the bytes alone. */
 
-import { START_EXPORT } from "./abi.ts";
-import { Refusal, refuse } from "./binary.ts";
+import { START_EXPORT } from "../../../types/programs/wasm/abi.ts";
+import { Refusal, refuse } from "../../../types/programs/wasm/binary.ts";
+import type { Rules } from "../../../types/programs/wasm/function_reader.ts";
+import { INSTANCE_FUEL } from "../../../types/programs/wasm/limits.ts";
+import { type ParsedModule, readModule } from "../../../types/programs/wasm/module_reader.ts";
 import { engine } from "./engine.ts";
-import type { Rules } from "./function_reader.ts";
 import { instrument } from "./instrumenter.ts";
-import { INSTANCE_FUEL } from "./limits.ts";
-import { type ParsedModule, readModule } from "./module_reader.ts";
 
 export interface Prepared {
   /** The exports but for `_start`. */

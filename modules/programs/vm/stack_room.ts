@@ -1,11 +1,11 @@
 /** VM4: tests that the runtime's stack has room for the deepest call of a program. */
 
 import { assert } from "../../../types/assert.ts";
-import { IMPORT_MODULE } from "./abi.ts";
+import { IMPORT_MODULE } from "../../../types/programs/wasm/abi.ts";
+import { VM_LIMITS } from "../../../types/programs/wasm/limits.ts";
 import { assemble } from "./assembler.ts";
 import { type Counter, engine } from "./engine.ts";
 import { FUEL_EXPORT, STACK_EXPORT } from "./instrumenter.ts";
-import { VM_LIMITS } from "./limits.ts";
 import { type Prepared, prepare } from "./prepare.ts";
 
 /** What the node's own frames and another compiler tier may need is covered by asking for twice the limit. */

@@ -1,6 +1,5 @@
 /** `sealstone rollup create`, `show`, `deposit`, `call`, `view` and `collect`. */
 
-import { readFileSync, statSync } from "node:fs";
 import type { Command } from "commander";
 import { parseId } from "../../../client/keys.ts";
 import { INBOX_FUEL, notFound } from "../../../client/rollups/connection.ts";
@@ -12,9 +11,9 @@ import { durationOf, formatDuration } from "../../../node/command/duration.ts";
 import { usageFailure } from "../../../node/command/failure.ts";
 import { integerOf } from "../../../node/command/options.ts";
 import { formatTable, printResult } from "../../../node/command/result.ts";
-import { plainBytes, toHex } from "../../../types/bytes.ts";
-import { CODE_BYTES_MAX } from "../../../types/programs/limits.ts";
+import { toHex } from "../../../types/bytes.ts";
 import { FUEL_PER_SECOND_MIN, ROLLUP_DEFAULTS } from "../../../types/rollups/terms.ts";
+import { readCode } from "../../programs/commands/code_file.ts";
 import { codeOf, methodsOf, prepared, runFirst } from "./code.ts";
 import {
   argumentsOf,
@@ -29,7 +28,6 @@ import {
   withRollup,
   withSequencer,
 } from "./options.ts";
-import { withFile } from "./services.ts";
 
 type Words = readonly string[];
 interface CreateChoice extends Omit<CallChoice, "sequencer"> {
@@ -84,7 +82,7 @@ async function create(source: string, words: Words, choice: CreateChoice): Promi
   const hash = parseId(source);
   const file = hash === undefined ? readCode(source) : undefined;
   const client = clientOf(choice, await readSigner(choice)).use(rollup);
-  const bytes = file ?? (await orFail(codeOf(client, hash as string)));
+  const bytes = file?.bytes ?? (await orFail(codeOf(client, hash as string)));
   const [code, { sequencerAccount: given, node, bond }] = [prepared(bytes), choice];
   const methods = methodsOf(code);
   const args = await orFail(inputOf(client, methods, "init", await argumentsOf({ methods, method: "init", words }, choice)));
@@ -94,15 +92,9 @@ async function create(source: string, words: Words, choice: CreateChoice): Promi
   const sequencer = given === undefined ? undefined : await resolveAccount(given, { name: "--sequencer-account", node });
   const terms = { code: hash ?? bytes, sequencer, bond, periodMs, forceMs, fuelPerSecond, fuel, args };
   const { rollup: number, height } = await explained(client.rollup.create(terms));
-  const text = `Block ${height}: created rollup ${number}. Next: sealstone rollup sequence ${number}`;
+  const text = `Block ${height}: created rollup ${number}. Next: sealstone rollup sequence ${number}${file?.note ?? ""}`;
   printResult({ rollup: number, height }, { json: choice.json, text, pipe: "text" });
 }
-
-const readCode = (path: string): Uint8Array =>
-  withFile(path, () => {
-    if (statSync(path).size > CODE_BYTES_MAX) throw usageFailure(`${path} has more than the ${CODE_BYTES_MAX} bytes that code may have`);
-    return plainBytes(readFileSync(path));
-  });
 
 async function list(choice: Choice): Promise<void> {
   const found = await clientOf(choice).use(rollup).rollup.list();

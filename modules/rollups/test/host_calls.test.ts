@@ -6,7 +6,7 @@ import { verifyEd25519 } from "../../../crypto/ed25519_sodium.ts";
 import { rootOfTree } from "../../../crypto/rollups/tree.ts";
 import { createStream } from "../../../simulator/trace/streams.ts";
 import { concatBytes, fromHex } from "../../../types/bytes.ts";
-import { HOST_IMPORTS } from "../../programs/vm/abi.ts";
+import { HOST_IMPORTS } from "../../../types/programs/wasm/abi.ts";
 import { assemble } from "../../programs/vm/assembler.ts";
 import { runFirst } from "../commands/code.ts";
 import { nextMoves } from "../replica/moves.ts";

@@ -31,7 +31,7 @@ export interface FunctionBody {
 }
 
 export interface Rules {
-  /** VM20: for the specification's tests alone. */
+  /** VM20: for the specification's tests, and for reading code before it is adapted (VM17). Never on a chain. */
   readonly isLifted: boolean;
 }
 

@@ -3,15 +3,18 @@
 
 import { findHostImport, IMPORT_MEMORY, IMPORT_MODULE } from "./abi.ts";
 import {
+  type Bytes,
   EXTERNAL,
   FUNCTION_REFERENCE,
   FUNCTION_TYPE,
+  join,
   PREAMBLE,
   printable,
   Reader,
   refuse,
   SECTION,
   SECTION_ORDER,
+  unsigned,
   VALUE_TYPE,
 } from "./binary.ts";
 import {
@@ -108,12 +111,19 @@ export function readSections(code: Uint8Array): Sections {
   return sections;
 }
 
-function readEntries<T>(sections: Sections, id: number, entry: (reader: Reader) => T): T[] {
+export function readEntries<T>(sections: Sections, id: number, entry: (reader: Reader) => T): T[] {
   const content = sections.get(id);
   if (content === undefined) return [];
   const reader = new Reader(content);
   const entries = reader.vector(() => entry(reader));
   return reader.isAtEnd ? entries : refuse(`section ${id} goes on behind its last entry`);
+}
+
+/** The content of a section, with more entries at its end. */
+export function appendEntries(sections: Sections, id: number, entries: readonly Bytes[]): Uint8Array {
+  const reader = new Reader(sections.get(id) ?? Uint8Array.of(0));
+  const count = reader.unsigned();
+  return join([unsigned(count + entries.length), reader.bytes.subarray(reader.at), ...entries]);
 }
 
 function readType(reader: Reader, rules: Rules): FunctionType {
@@ -131,7 +141,7 @@ function readName(reader: Reader, rules: Rules): string {
   return printable(bytes);
 }
 
-function readSizes(reader: Reader): { readonly min: number; readonly max: number } {
+export function readSizes(reader: Reader): { readonly min: number; readonly max: number } {
   const flags = reader.byte();
   if (flags > 1) refuse("a memory or table cannot be shared or have 64-bit addresses");
   return { min: reader.unsigned(), max: flags === 1 ? reader.unsigned() : Infinity };
@@ -185,7 +195,7 @@ function readExport(reader: Reader, module: Signatures): Definitions["exports"][
   return { name, index };
 }
 
-function readGlobal(reader: Reader, rules: Rules): Global {
+export function readGlobal(reader: Reader, rules: Rules): Global {
   const [type, flags] = [checkValueType(rules, reader.byte()), reader.byte()];
   if (flags > 1) refuse("a global cannot be shared");
   return { type, isMutable: flags === 1, value: readConstant(reader) };
