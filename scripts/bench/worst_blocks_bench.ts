@@ -1,5 +1,5 @@
 /** The slowest blocks that traders can cause, in CPU time without signatures and parsing. It measures the work that waits for later blocks,
- *  and the passes that cannot wait (modules/margin/SPEC.md, X131). At capacity, `count` is 1,000,000.
+ *  and the passes that cannot be split (X141, X143). At capacity, `count` is 1,000,000.
  *  Run: node scripts/bench/worst_blocks_bench.ts [count] [revision] [case …] */
 
 import { BTC, COIN, DOLLAR, MarginWorld, op, order, type Plan, SPOT, START_PRICE, USD } from "../../modules/margin/sim/world.ts";

@@ -61,6 +61,8 @@ export class ImpactReading {
       missing -= lots;
       ticks += BigInt(lots) * BigInt(beyond(price));
     }
+    // X143
+    context.work.block.count(this.#left + limits.impactOwnWork - left);
     this.#left = Math.max(0, Math.min(this.#left, left));
     return ticks;
   }
