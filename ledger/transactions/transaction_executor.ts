@@ -27,7 +27,7 @@ import { isModuleAccount } from "../modules/module_bank.ts";
 import type { Tenancy } from "../modules/tenancy.ts";
 import { ACCOUNT, ID_WORDS, META } from "../tables/record_layout.ts";
 import type { WorkMeter } from "../work/work_meter.ts";
-import type { NonceVerdict } from "./nonce_store.ts";
+import { NONCE_CODES, NOT_RUN } from "./not_run.ts";
 import { allOk, OperationExecutor } from "./operation_executor.ts";
 import { createPrepayment, type Prepayment } from "./prepaid_gas.ts";
 import { returnSealedFee } from "./sealed_refund.ts";
@@ -35,19 +35,7 @@ import { OPERATIONS_AT, operationCountOf, PAYLOAD } from "./transaction_bytes.ts
 import { gasOf } from "./transaction_cost.ts";
 import type { FeeEnvelope, TransactionReader } from "./transaction_reader.ts";
 
-const NO_CODES: readonly number[] = [];
-/** The outcomes of transactions of which no operation ran. */
-export const NOT_RUN = Object.fromEntries(
-  Object.entries(CODES).map(([name, code]): [string, Outcome] => [name, { code, operationCodes: NO_CODES }]),
-) as Readonly<Record<TransactionCodeName, Outcome>>;
 const OK: CheckResult = { ok: true };
-
-const NONCE_CODES: Readonly<Record<NonceVerdict, TransactionCodeName>> = {
-  fresh: "ok",
-  tooOld: "nonceTooOld",
-  replayed: "nonceReplayed",
-  tooFar: "nonceTooFar",
-};
 
 export class TransactionExecutor {
   readonly meter: FeeMeter;

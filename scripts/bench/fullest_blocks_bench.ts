@@ -66,7 +66,8 @@ const opening = (subaccount: number, dollars: number) =>
   [{ type: "subaccountOpen", subaccount }, op("deposit", { subaccount, asset: USD, grains: dollars * DOLLAR })] as const;
 const payments = (senders: readonly string[]): Plan[] =>
   fullOf(1, (at) => [senders[at % senders.length] as string, [transfer({ to: idOf("carol"), asset: USD, amount: 1n })]]);
-const slowestOf = (blocks: readonly Timed[]): Timed => blocks.reduce((slowest, each) => (each.threadMs > slowest.threadMs ? each : slowest));
+const slowestOf = (blocks: readonly Timed[]): Timed =>
+  blocks.reduce((slowest, each) => (each.threadMs > slowest.threadMs ? each : slowest));
 
 /** Each slot is an order in a contract from another account. */
 function contractOrders(setting: Setting): void {
