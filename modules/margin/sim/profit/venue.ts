@@ -36,6 +36,7 @@ const DEPOSITS = { A: 5e6, B: 5e6, C: 5e6, maker: 8e6, backstop: 3e6, long: 1.5e
 export const FUND_DOLLARS = 200_000;
 const POOL_DOLLARS = 1_000_000;
 const OFFER_DOLLARS = 5_000_000;
+const QUOTE_ID_FIRST = 1_000_000_000;
 const MAKER_LOTS = 1_000_000;
 const FIRST_MAKERS: Makers = { areAway: false, spread: 0.1, premium: 0 };
 const VOLATILITIES = SURFACE_POINTS.map(() => 600_000);
@@ -122,7 +123,9 @@ export class Venue {
     const execute = (): Block => this.chain.execute(plans, timeMs);
     const mayMove = Math.floor(timeMs / 1_000) > Math.floor(this.chain.timeMs / 1_000) || this.perpetual.status !== "live";
     const block = mayMove && this.#listener !== undefined ? this.#listener.aroundMarks(execute) : execute();
-    if (block.marketEvents.some(({ type }) => type === "fill")) this.#quotedPrice = 0;
+    // X162: a maker that renewed its quotes after others' trades would never count for funding.
+    if (block.marketEvents.some((event) => event.type === "fill" && Math.max(event.buyer.id, event.seller.id) >= QUOTE_ID_FIRST))
+      this.#quotedPrice = 0;
     return block;
   }
 
@@ -175,10 +178,15 @@ export class Venue {
       [
         "maker",
         { type: "cancelAll", subaccount: 0, market: BTC, sides: "both" },
-        this.order("buy", MAKER_LOTS, bid, { mode }),
-        this.order("sell", MAKER_LOTS, ask, { mode }),
+        this.order("buy", MAKER_LOTS, bid, { id: QUOTE_ID_FIRST + this.#lastId, mode }),
+        this.order("sell", MAKER_LOTS, ask, { id: QUOTE_ID_FIRST + this.#lastId, mode }),
         { type: "cancelAll", subaccount: 1, market: SPOT, sides: "both" },
-        this.order("buy", MAKER_LOTS / 4, Math.floor(0.999 * this.price), { mode, subaccount: 1, market: SPOT }),
+        this.order("buy", MAKER_LOTS / 4, Math.floor(0.999 * this.price), {
+          id: QUOTE_ID_FIRST + this.#lastId,
+          mode,
+          subaccount: 1,
+          market: SPOT,
+        }),
       ],
     ];
   }
