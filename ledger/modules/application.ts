@@ -18,6 +18,7 @@ import {
 } from "../../types/modules/declaration.ts";
 import { findMistakes, isRecord } from "../../types/modules/declaration_check.ts";
 import { MODULE_ID_MAX } from "../../types/modules/limits.ts";
+import type { Maturity } from "../../types/modules/maturity.ts";
 import { meantHint } from "../../types/near.ts";
 import type { InferShape } from "../../types/schema/index.ts";
 import type { BankCodeName, ModuleContext, ObjectBank, ObjectTable, TableReader, ValuesOf } from "./context.ts";
@@ -97,6 +98,8 @@ export interface ApplicationDeclaration<Name, T, O, E, Errors, Q, P> {
   readonly id?: number;
   /** 1 when left out. */
   readonly version?: number;
+  /** Shown by `sealstone module` and `upgrade plan`. It is no part of the hash, so it can change without an upgrade. */
+  readonly maturity?: Maturity;
   /** The version that this one replaces on a running chain. Nodes need it to execute the blocks before the upgrade. */
   readonly previous?: P;
   /** They are `ordered` unless they say otherwise, so that a client can also prove that a key is absent. */
@@ -124,7 +127,21 @@ export type DefinedApplication<A extends ModuleApi = ModuleApi> = A & {
 const STEP_WORK = 1_024;
 const HOOKS = ["activate", "beginBlock", "endBlock", "liabilities"] as const;
 const SECTIONS = ["tables", "operations", "events", "errors", "queries"] as const;
-const KEYS = ["id", "name", "version", "previous", ...SECTIONS, "gas", "rows", "hookWork", "execute", "respond", "invariants", ...HOOKS];
+const KEYS = [
+  "id",
+  "name",
+  "version",
+  "maturity",
+  "previous",
+  ...SECTIONS,
+  "gas",
+  "rows",
+  "hookWork",
+  "execute",
+  "respond",
+  "invariants",
+  ...HOOKS,
+];
 
 /** Defines an application from its tables, operations and handlers. Checks the declaration and its handlers. Throws a `DeclarationError`
  *  that names every mistake. */

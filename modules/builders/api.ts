@@ -11,6 +11,7 @@ export const builders = defineModule({
   id: 3,
   name: "builders",
   version: 1,
+  maturity: "beta",
   // A registration may search the whole table for a free record.
   gas: { builderRegister: 8 },
   parameters: { bondMin: t.u128 },

@@ -14,6 +14,7 @@ export const members = defineModule({
   id: 2,
   name: "members",
   version: 1,
+  maturity: "stable",
   gas: { request: REQUEST_GAS, report: REPORT_GAS },
   /** As a plan gives them (UP10). A `bondMin` of 0 means admission by votes. */
   parameters: {

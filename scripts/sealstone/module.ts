@@ -19,6 +19,7 @@ import { declarationFromJson } from "../../types/modules/declaration_json.ts";
 import { LEGACY_ID_MAX } from "../../types/modules/limits.ts";
 import { meantHint } from "../../types/near.ts";
 import { type ModulesResponse, modulesRoute } from "../../types/rpc/module_routes.ts";
+import { maturityOf } from "./maturity.ts";
 import { addMembers, type ModuleSession } from "./module_members.ts";
 
 interface ModuleOptions extends TrustChoice, JsonChoice {}
@@ -75,21 +76,29 @@ function summariesOf({ modules, configured }: ModulesResponse) {
 }
 
 type Section = "operations" | "tables" | "queries" | "events";
-type Summarized = Pick<ModulesResponse["modules"][number], "name" | "id" | "version" | "fromHeight" | "parameters"> & {
-  readonly declaration: Readonly<Record<Section, readonly { readonly name: string }[]>>;
+type Summarized = Pick<ModulesResponse["modules"][number], "name" | "id" | "version" | "declarationHash" | "fromHeight" | "parameters"> & {
+  readonly declaration: Readonly<Record<Section, readonly { readonly name: string }[]>> & { readonly maturity?: string | undefined };
 };
 
-function summaryOf({ name, id, version, fromHeight, parameters, declaration }: Summarized) {
+function summaryOf(module: Summarized) {
+  const { name, id, version, fromHeight, parameters, declaration } = module;
   const names = (section: Section) => declaration[section].map((each) => each.name);
   const offers = { operations: names("operations"), tables: names("tables"), queries: names("queries"), events: names("events") };
-  return { name, id, version, fromHeight, parameters, ...offers };
+  return { name, id, version, fromHeight, parameters, ...offers, maturity: maturityOf(module) };
 }
 
 function printModules(list: ModulesResponse, { json }: JsonChoice): void {
   const modules = summariesOf(list);
   const { plan } = list;
-  const rows = modules.map(({ name, version, fromHeight, operations }) => [name, `${version}`, `${fromHeight}`, operations.join(", ")]);
-  const table = rows.length === 0 ? "No module is active." : formatTable([["Module", "Version", "From height", "Operations"], ...rows]);
+  const rows = modules.map(({ name, version, fromHeight, maturity, operations }) => [
+    name,
+    `${version}`,
+    `${fromHeight}`,
+    maturity ?? "-",
+    operations.join(", "),
+  ]);
+  const table =
+    rows.length === 0 ? "No module is active." : formatTable([["Module", "Version", "From height", "Maturity", "Operations"], ...rows]);
   const pending = plan === null ? "" : `\n\nThe upgrade plan "${plan.name}" takes effect at height ${plan.height}.`;
   printResult({ modules, plan }, { json, text: table + pending });
 }
@@ -114,6 +123,7 @@ function sessionOf(name: string, { modules, configured, plan }: ModulesResponse,
   const reader = (client.use(api) as unknown as Named<ModuleSession["reader"]>)[api.name] as ModuleSession["reader"];
   return {
     api,
+    maturity: maturityOf(active),
     json: options.json,
     reader,
     describeDeposits: async () =>

@@ -11,11 +11,13 @@ import { EXIT_CODES, usageFailure } from "../../node/command/failure.ts";
 import { type JsonChoice, printResult } from "../../node/command/result.ts";
 import { toHex } from "../../types/bytes.ts";
 import type { Fields, Layout, ModuleApi, Named, TableApi, Values } from "../../types/modules/declaration.ts";
+import type { Maturity } from "../../types/modules/maturity.ts";
 import { indexedFieldsOf, PAGE_COUNT_MAX } from "../../types/rpc/module_routes.ts";
 import { type Field, type Scalar, t } from "../../types/schema/index.ts";
 
 export interface ModuleSession extends JsonChoice {
   readonly api: ModuleApi;
+  readonly maturity: Maturity | null;
   readonly reader: Named<unknown> & { readonly events: Named<EventMethod> };
   /** RW2: what new rows of the module lock now, if anything. */
   describeDeposits(): Promise<string | undefined>;
@@ -31,6 +33,7 @@ export function addMembers(parent: Command, session: ModuleSession, ending: Endi
   parent
     .description(`The module "${api.name}", version ${api.version}. Each command also takes --node, --chain and --checkpoint.`)
     .helpCommand(false);
+  if (session.maturity !== null) parent.addHelpText("after", `\nMaturity: ${session.maturity}`);
   if (errors.length > 0) parent.addHelpText("after", `\nErrors of its operations:${errors.join("")}`);
   for (const operation of Object.values(api.operations)) addOperation(parent, { session, operation, ending });
   for (const table of Object.values(api.tables)) addTable(parent, table, session);

@@ -108,8 +108,16 @@ async function writePlan(names: readonly string[], options: NodeChoice & PlanOpt
   );
   const versions = plan.modules.map(({ name, version }) => `${name} (version ${version})`).join(", ");
   const next = open.length === 0 ? "" : `Fill in ${open.join(", ")}. `;
-  const text = `Wrote ${options.out}: ${versions} from height ${height}.\n${next}Each validator signs it with: sealstone upgrade sign`;
-  printResult({ ...plan, planFile: options.out, toFillIn: open }, { json: options.json, text });
+  // MK61: the plan file has no levels, since validators sign what it has.
+  const levels = plan.modules.map(({ name, version }) => {
+    const known = withAllVersions(modules).find(({ api }) => api.name === name && api.version === version);
+    return [name, known?.api.maturity ?? null] as const;
+  });
+  const declared = levels.flatMap(([name, level]) => (level === null ? [] : `${name} is ${level}`)).join(", ");
+  const caution = levels.some(([, level]) => level === "experimental") ? " Do not put money behind an experimental module." : "";
+  const maturity = declared === "" ? "" : `Maturity: ${declared}.${caution}\n`;
+  const text = `Wrote ${options.out}: ${versions} from height ${height}.\n${maturity}${next}Each validator signs it with: sealstone upgrade sign`;
+  printResult({ ...plan, planFile: options.out, toFillIn: open, maturity: Object.fromEntries(levels) }, { json: options.json, text });
 }
 
 async function sign(path: string, options: SignOptions): Promise<void> {

@@ -2,6 +2,7 @@
 
 import tap from "tap";
 import { createTestChain, defineApplication, sha256, t } from "../../scripts/entries/engine.ts";
+import { declarationFromJson, declarationToJson } from "../../types/modules/declaration_json.ts";
 
 const ok = () => "ok" as const;
 const COUNTER = {
@@ -20,6 +21,15 @@ const COUNTER = {
   },
 };
 const counter = defineApplication(COUNTER);
+
+tap.test("MK60: an application may declare a level, which is served with it and is no part of its hash", async (test) => {
+  const beta = defineApplication({ ...COUNTER, maturity: "beta" });
+  test.same(beta.bytes, counter.bytes);
+  const read = (json) => declarationFromJson(json).api.maturity;
+  test.strictSame([beta, counter].map(declarationToJson).map(read), ["beta", undefined]);
+  test.equal(read({ ...declarationToJson(beta), maturity: "retired" }), undefined, "a later release's level");
+  test.throws(() => defineApplication({ ...COUNTER, maturity: "alpha" }), /maturity: expected one of stable, beta, experimental/);
+});
 
 tap.test("defineApplication: a mistake in the handlers is named with its place and a remedy", async (test) => {
   const cases: readonly (readonly [object, RegExp])[] = [

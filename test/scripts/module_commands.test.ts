@@ -6,7 +6,9 @@ import t from "tap";
 import { createTrader, openAccount, prepareBundle, signOpen, transfer } from "../../client/index.ts";
 import { declarationHashOf } from "../../crypto/table_proof.ts";
 import { runRegistration } from "../../modules/builders/commands/registration.ts";
+import { markets } from "../../modules/markets/api.ts";
 import { withApplication } from "../../node/modules/application_file.ts";
+import { maturityOf } from "../../scripts/sealstone/maturity.ts";
 import { FEE_ASSET } from "../../testnet/parameters.ts";
 import { toHex } from "../../types/bytes.ts";
 import { declarationFromJson } from "../../types/modules/declaration_json.ts";
@@ -32,6 +34,18 @@ t.test("module: lists the modules, and derives help from the declaration", async
   t.match(await shop(), { code: 0, stdout: /offer \[options\].*offers \[options\].*total.*events.*taken: Offer another item\./s });
   t.match(await shop("give", "--help"), { code: 0, stdout: /--to <account>.*--tag <bytes>\s+at most 4 bytes in hex.*--no-wrap <bool>/s });
   t.match(await runSealstone("module", "--help"), { code: 0, stdout: /module list/ }, "without a node");
+});
+
+t.test("MK61: module and upgrade plan show each module's level, and the plan file has none", async (t) => {
+  t.hasStrict((await online("module", "list")).json.modules, [{ maturity: "beta" }, { name: "shop", maturity: null }]);
+  t.match((await online("module", "revision", "--help")).stdout, "\nMaturity: beta\n");
+  t.notMatch((await shop()).stdout, "Maturity");
+  const { json } = await online("upgrade", "plan", "markets", "rollups", "--height", "+100", "--out", at("levels.json"));
+  t.hasStrict(json.maturity, { markets: "stable", programs: "beta", rollups: "experimental" });
+  t.notMatch(readFileSync(at("levels.json"), "utf8"), "maturity");
+  const served = { id: markets.id, declarationHash: declarationHashOf(markets) };
+  const cases = [served, { ...served, declaration: { maturity: "beta" } }, { ...served, declarationHash: "0".repeat(64) }];
+  t.strictSame(cases.map(maturityOf), ["stable", "beta", null], "without the node's word, only for the same declaration");
 });
 
 t.test("module: sends operations, and reads tables, queries and events", async (t) => {

@@ -10,7 +10,7 @@ export async function runSealstone(...args: readonly string[]) {
   const originals = [stdout.write, stderr.write] as const;
   const printed = { stdout: "", stderr: "" };
   stdout.write = (text) => {
-    if (!/^(\{|Usage:|\nErrors|\nExamples|\nBeside the fee)/.test(String(text))) return originals[0].call(stdout, text);
+    if (!/^(\{|Usage:|\nMaturity|\nErrors|\nExamples|\nBeside the fee)/.test(String(text))) return originals[0].call(stdout, text);
     printed.stdout += String(text);
     return true;
   };

@@ -16,6 +16,7 @@ export const symbols = defineModule({
   id: 4,
   name: "symbols",
   version: 1,
+  maturity: "beta",
   gas: { nameAsset: 32 },
   /** `assets` lists the symbols that the plan itself gives, as in "1=USD,2=ETH". */
   parameters: { registrar: t.account, assets: t.text(SYMBOL_LIST_BYTES_MAX) },

@@ -17,6 +17,7 @@ export const blobs = defineModule({
   id: 17,
   name: "blobs",
   version: 1,
+  maturity: "experimental",
   gas: { announce: 32, certify: 1_024 },
   hookWork: 8_192,
   needs: [namespaces],

@@ -126,6 +126,7 @@ export const bridges = defineModule({
   id: 16,
   name: "bridges",
   version: 1,
+  maturity: "beta",
   gas: { limit: 2_048, send: 32, call: 64, pledge: 128, claim: 16, relay: 8_192, advance: 1_024, fork: 2_048 },
   needs: [markets, venue],
   parameters: { ...prices, ...thaw },

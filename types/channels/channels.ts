@@ -36,6 +36,7 @@ export const channels = defineModule({
   id: 20,
   name: "channels",
   version: 1,
+  maturity: "experimental",
   gas: {
     channelOpen: 32,
     channelJoin: 24,

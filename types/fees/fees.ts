@@ -11,6 +11,7 @@ export const fees = defineModule({
   id: 13,
   name: "fees",
   version: 1,
+  maturity: "beta",
   /** Floors are in the smallest unit of the fee asset. Targets are use per second, and 0 keeps a price at its floor. `weights` gives
    *  operations more gas than their slots, as in "markets.place=4,margin.hookStep=20". */
   parameters: {

@@ -38,6 +38,7 @@ export const guards = defineModule({
   id: 11,
   name: "guards",
   version: 1,
+  maturity: "beta",
   hookWork: 16_384,
   gas: { setLimits: 32, pause: 32, resume: 128, protect: 48, strikeChange: 16, lift: 32, rescue: 64 },
   needs: [markets, margin],

@@ -102,6 +102,7 @@ export const FIRST_VERSION = {
   id: 23,
   name: "hidden",
   version: 1,
+  maturity: "experimental",
   // GW8: the gas of a proof covers its verifying.
   gas: {
     retirePool: 8_192,

@@ -27,6 +27,7 @@ export const lending = defineModule({
   id: 9,
   name: "lending",
   version: 1,
+  maturity: "beta",
   hookWork: 16_384,
   gas: { post: 128, release: 128, supply: 48, redeem: 48, setCollateral: 256, lowerCap: 1_024 },
   needs: [markets, venue, oracles, margin],

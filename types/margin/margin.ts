@@ -106,6 +106,7 @@ export const margin = defineModule({
   id: 7,
   name: "margin",
   version: 1,
+  maturity: "beta",
   hasCache: true,
   hookWork: 98_304,
   gas: {

@@ -8,6 +8,7 @@ export const markets = defineModule({
   id: 1,
   name: "markets",
   version: 1,
+  maturity: "stable",
   gas: { subaccountClose: 32 },
   legacy: {
     versionLatest: 2,

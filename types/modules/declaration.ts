@@ -9,6 +9,7 @@ import { DeclarationError, findMistakes } from "./declaration_check.ts";
 import { createLayout, type Fields, type Layout } from "./layout.ts";
 import type { LegacyPlacement } from "./legacy.ts";
 import { ERROR_CODE_FIRST, TABLE_DEPTH_DEFAULT } from "./limits.ts";
+import type { Maturity } from "./maturity.ts";
 
 export { DeclarationError } from "./declaration_check.ts";
 export type { Fields, Layout, Values } from "./layout.ts";
@@ -38,6 +39,8 @@ export interface ModuleDeclaration extends CostDeclaration {
   readonly name: string;
   /** From 1. An upgrade plan names the version that it activates. */
   readonly version: number;
+  /** MK60: shown to users, and no part of the hash. Every module of this project has one. */
+  readonly maturity?: Maturity | undefined;
   /** Earlier modules whose services this one uses. */
   readonly needs?: readonly ModuleApi[];
   /** Their values stand in the plan that activates the module. */
@@ -90,6 +93,7 @@ export interface ModuleApi {
   readonly id: number;
   readonly name: string;
   readonly version: number;
+  readonly maturity?: Maturity | undefined;
   readonly needs: readonly ModuleApi[];
   readonly parameters: Layout;
   readonly tables: Named<TableApi>;
@@ -101,7 +105,7 @@ export interface ModuleApi {
   readonly costs: Costs;
   /** CL14: earlier versions to which this one only appends, so that a client with this declaration can use them too. */
   readonly includes?: readonly ModuleApi[];
-  /** What validators must agree on, for the declaration's hash. Queries and the wording of errors are not part of it. */
+  /** What validators must agree on, for the declaration's hash. Queries, maturity and the wording of errors are not part of it. */
   readonly bytes: Uint8Array;
 }
 
@@ -110,6 +114,7 @@ export interface ApiOf<D extends ModuleDeclaration> {
   readonly id: D["id"];
   readonly name: D["name"];
   readonly version: number;
+  readonly maturity?: Maturity | undefined;
   readonly needs: D extends { readonly needs: infer N extends readonly ModuleApi[] } ? N : readonly [];
   readonly parameters: Layout<D extends { readonly parameters: infer P extends Fields } ? P : Record<never, never>>;
   readonly tables: TableApis<SectionOf<D, "tables">>;
@@ -126,11 +131,12 @@ export interface ApiOf<D extends ModuleDeclaration> {
 export function defineModule<const D extends ModuleDeclaration>(declaration: D): ApiOf<D> {
   const mistakes = findMistakes(declaration);
   if (mistakes.length > 0) throw new DeclarationError(declaration, mistakes);
-  const { id, name, version, needs = [], legacy } = declaration;
+  const { id, name, version, maturity, needs = [], legacy } = declaration;
   const api = {
     id,
     name,
     version,
+    maturity,
     needs,
     parameters: createLayout("parameters", 0, declaration.parameters ?? {}),
     tables: numbered(declaration.tables, tableOf),

@@ -6,6 +6,7 @@ import { type Field, fieldOfKind } from "../schema/index.ts";
 import { COST_KEYS, DECLARED_GAS_MAX, HOOK_WORK_MAX } from "./costs.ts";
 import { bytesOfFields, type Fields } from "./layout.ts";
 import * as limits from "./limits.ts";
+import { isMaturity, MATURITY_LEVELS } from "./maturity.ts";
 
 /** A mistake in the declaration of an application or module. Thrown at load. Each of `mistakes` names its place in the declaration and says
  *  what to do. */
@@ -23,7 +24,7 @@ export class DeclarationError extends Error {
 }
 
 const HASHED_KEYS = ["id", "name", "version", "parameters", "tables", "operations", "events", "errors"] as const;
-export const DECLARATION_KEYS = [...HASHED_KEYS, "queries", ...COST_KEYS] as const;
+export const DECLARATION_KEYS = [...HASHED_KEYS, "queries", "maturity", ...COST_KEYS] as const;
 
 type Unchecked = Readonly<Record<string, unknown>>;
 type Report = (place: string, message: string) => void;
@@ -63,6 +64,8 @@ export function findMistakes(declaration: unknown, keys: readonly string[] = [..
   checkInteger(declaration.id, 1, limits.MODULE_ID_MAX, "id", report);
   checkName(declaration.name, CLIENT_NAMES, "name", report);
   checkInteger(declaration.version, 1, limits.MODULE_VERSION_MAX, "version", report);
+  if (declaration.maturity !== undefined && !isMaturity(declaration.maturity))
+    report("maturity", `expected one of ${MATURITY_LEVELS.join(", ")}`);
   checkNeeds(declaration, report);
   checkFields(declaration.parameters ?? {}, limits.PARAMETERS_BYTES_MAX, "parameters", report);
   const section = (name: string, countMax: number, reserved: readonly string[] = []) =>

@@ -4,6 +4,7 @@
 import { type Field, fieldOfKind, type Infer, Mismatch, type Schema, t } from "../schema/index.ts";
 import { DeclarationError, defineModule, type Layout, type ModuleApi, type ModuleDeclaration, type Named } from "./declaration.ts";
 import { ERRORS_MAX, EVENTS_MAX, FIELDS_MAX, MODULE_ID_MAX, OPERATIONS_MAX, QUERIES_MAX, TABLES_MAX } from "./limits.ts";
+import { isMaturity } from "./maturity.ts";
 
 const field = t.object({
   name: t.string,
@@ -20,6 +21,7 @@ export const declarationSchema = t
     id: t.u8,
     name: t.string,
     version: t.u16,
+    maturity: t.optional(t.string).describe("stable, beta or experimental. An application may have none."),
     needs: t.list(t.object({ id: t.u8, name: t.string, version: t.u16 }), MODULE_ID_MAX),
     parameters: fields,
     tables: t.list(t.object({ name: t.string, key: fields, value: fields, depth: t.u8, ordered: t.bool }), TABLES_MAX),
@@ -39,6 +41,7 @@ export function declarationToJson(api: ModuleApi): DeclarationJson {
     id: api.id,
     name: api.name,
     version: api.version,
+    ...(api.maturity === undefined ? {} : { maturity: api.maturity }),
     needs: api.needs.map(({ id, name, version }) => ({ id, name, version })),
     parameters: fieldsToJson(api.parameters.fields),
     tables: Object.values(api.tables).map(({ name, key, value, depth, ordered }) => ({
@@ -76,6 +79,8 @@ export function declarationFromJson(json: unknown): { readonly api: ModuleApi } 
       id: read.id,
       name: read.name,
       version: read.version,
+      // MK60: a later release may know more levels.
+      maturity: isMaturity(read.maturity) ? read.maturity : undefined,
       needs: read.needs.map(defineModule),
       parameters: fieldsOf(read.parameters),
       tables: byName(read.tables, ({ key, value, depth, ordered }) => ({ key: fieldsOf(key), value: fieldsOf(value), depth, ordered })),

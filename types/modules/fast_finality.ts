@@ -2,6 +2,6 @@
 
 import { defineModule } from "./declaration.ts";
 
-export const fastFinality = defineModule({ id: 24, name: "fastFinality", version: 1 });
+export const fastFinality = defineModule({ id: 24, name: "fastFinality", version: 1, maturity: "beta" });
 
 export type FinalityMode = "standard" | "fast";

@@ -20,6 +20,7 @@ export const revision = defineModule({
   id: 25,
   name: "revision",
   version: 1,
+  maturity: "beta",
   parameters: {
     recordDeposit: t.u128.describe("What 128 bytes of a row lock while its table is under half full. 0: the chain's accountDeposit."),
     recordsMax: t.u32.describe("The most records that all rows with deposits may have together. 0: 33,554,432."),

@@ -18,6 +18,7 @@ export const namespaces = defineModule({
   id: 14,
   name: "namespaces",
   version: 1,
+  maturity: "beta",
   gas: { open: 16, sequence: 128 },
   /** What opening a namespace locks for good, in the fee asset. */
   parameters: { deposit: t.u128 },

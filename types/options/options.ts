@@ -79,6 +79,7 @@ export const options = defineModule({
   id: 8,
   name: "options",
   version: 1,
+  maturity: "beta",
   hookWork: 24_576,
   gas: { list: 1_024, report: 128, settleExpiry: 256, openVault: 64, joinVault: 48, leaveVault: 48 },
   needs: [markets, venue, oracles, margin],

@@ -32,6 +32,7 @@ export const oracles = defineModule({
   id: 6,
   name: "oracles",
   version: 1,
+  maturity: "beta",
   gas: { report: 32, setFeed: 256 },
   needs: [venue],
   /** The feeds that the plan itself sets, as in "BTC/USD:2,ETH/USD:2:10%", and the reporters of all of them. */

@@ -33,6 +33,7 @@ export const programs = defineModule({
   id: 19,
   name: "programs",
   version: 1,
+  maturity: "beta",
   gas: { upload: 128, install: 256, create: 48, call: 32 },
   hookWork: 16_384,
   hasCache: true,

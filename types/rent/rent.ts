@@ -17,6 +17,7 @@ export const rent = defineModule({
   id: RENT_ID,
   name: "rent",
   version: 1,
+  maturity: "beta",
   gas: { renew: 8, evict: 2_048, revive: 32 },
   /** `rentPerDay` is in smallest units of the fee asset. `dayMs` is 86,400,000 except in tests. */
   parameters: { rentPerDay: t.u32, dayMs: t.u32 },

@@ -106,6 +106,7 @@ export const rollups = defineModule({
   id: 21,
   name: "rollups",
   version: 1,
+  maturity: "experimental",
   gas: {
     create: 80,
     batch: 80,

@@ -30,6 +30,7 @@ export const settlement = defineModule({
   id: 10,
   name: "settlement",
   version: 1,
+  maturity: "beta",
   hookWork: 16_384,
   gas: { offer: 48, accept: 64, decline: 48, collect: 32, dividend: 128 },
   needs: [markets],

@@ -20,6 +20,7 @@ export const statements = defineModule({
   id: 15,
   name: "statements",
   version: 1,
+  maturity: "beta",
   gas: { watch: 32, unwatch: 32 },
   /** What watching one account locks in the fee asset. */
   parameters: { watchDeposit: t.u128 },

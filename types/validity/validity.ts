@@ -60,6 +60,7 @@ const FIRST = {
   id: 22,
   name: "validity",
   version: 1,
+  maturity: "experimental",
   gas: { retire: 32, setUrl: 32, open: 32, deposit: 32, settle: 16_384, exit: 32, claim: 256 },
   needs: [venue],
   parameters,

@@ -29,6 +29,7 @@ export const venue = defineModule({
   id: 5,
   name: "venue",
   version: 1,
+  maturity: "beta",
   gas: { announce: 256, approve: 32, strike: 2_048, halt: 16, reopen: 64, setSigners: 2_048 },
   needs: [markets],
   parameters: { ...signers, delayMs: t.u32 },

@@ -1,12 +1,14 @@
 /** What `npm run docs -- check` and `build` find in a page, and what they accept. */
 
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import t, { type Test } from "tap";
-import { actionOf, checkTestsOf, parsePage } from "../../../scripts/docs/blocks.ts";
+import { MODULES } from "../../../modules/index.ts";
+import { actionOf, checkTestsOf, manualPages, parsePage } from "../../../scripts/docs/blocks.ts";
 import { checkCommandLines } from "../../../scripts/docs/command_lines.ts";
 import { findMissingLine } from "../../../scripts/docs/expected_output.ts";
+import { checkMaturity } from "../../../scripts/docs/maturity.ts";
 import { checkSidebar } from "../../../scripts/docs/site/sidebar.ts";
 import { stage } from "../../../scripts/docs/site/stage.ts";
 import { block, pageOf } from "./markdown.ts";
@@ -20,6 +22,17 @@ function folderWith(t: Test, files: Readonly<Record<string, string>>): string {
   }
   return root;
 }
+
+t.test("MK62: pages and table have the declared levels; a changed level, a stray line and a module without one are found", async (t) => {
+  const modules = MODULES.map(({ api }) => api);
+  const pages = new Map(manualPages().map((path) => [path, readFileSync(new URL(`../../../${path}`, import.meta.url), "utf8")]));
+  t.strictSame(checkMaturity(modules, pages), []);
+  const promoted = modules.map((api) => (api.name === "blobs" ? { ...api, maturity: "beta" as const } : api));
+  t.match(checkMaturity(promoted, pages), [/^README.md must say/, /^docs\/build\/blobs.md must say.*\*\*beta\*\*/s]);
+  t.match(checkMaturity([...modules, { name: "tips", version: 1 }], pages), [/version 1 of tips has no level/, /tips has no page/]);
+  const copied = new Map(pages).set("docs/build/tips.md", pages.get("docs/build/blobs.md") as string);
+  t.strictSame(checkMaturity(modules, copied), ["docs/build/tips.md must say nothing on maturity"]);
+});
 
 t.test("parsePage: reads markers, indented blocks, and a file with a BOM and CRLF", async (t) => {
   const markdown = [

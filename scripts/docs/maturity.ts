@@ -1,0 +1,114 @@
+/** MK62: the levels of maturity in the manual's pages and in the README's table. A module's level is in its declaration, and that of any
+ *  other part stands here. */
+
+import { posix } from "node:path";
+import type { ModuleApi } from "../../types/modules/declaration.ts";
+import { MATURITY_LEVELS, type Maturity } from "../../types/modules/maturity.ts";
+
+/** The page is a path below docs/, without its ending. */
+type ModulePart = readonly [title: string, page: string];
+type OtherPart = readonly [...ModulePart, level: Maturity];
+
+const MODULE_PARTS: Readonly<Record<string, ModulePart>> = {
+  markets: ["spot markets", "build/trading"],
+  members: ["validator changes", "operate/validators"],
+  fastFinality: ["fast finality", "operate/fast-finality"],
+  builders: ["builders", "concepts/builders"],
+  revision: ["revisions", "operate/upgrades"],
+  symbols: ["symbols", "venue/markets"],
+  venue: ["venue keys", "venue/keys"],
+  oracles: ["price feeds", "venue/feeds"],
+  margin: ["perpetuals", "build/perpetuals"],
+  options: ["options", "build/options"],
+  lending: ["lending", "build/lending"],
+  guards: ["guards", "build/guards"],
+  fees: ["congestion fees", "venue/fees"],
+  rent: ["rent", "venue/rent"],
+  settlement: ["settlement", "venue/settlement"],
+  statements: ["reconciliation", "build/reconcile"],
+  bridges: ["bridges", "venue/bridges"],
+  namespaces: ["namespaces", "build/namespaces"],
+  programs: ["programs", "build/programs"],
+  rollups: ["optimistic rollups", "build/rollups"],
+  blobs: ["blobs", "build/blobs"],
+  shards: ["shards", "venue/shards"],
+  channels: ["state channels", "build/channels"],
+  validity: ["private transfers", "build/private-transfers"],
+  hidden: ["hidden pools", "build/hidden"],
+};
+
+const OTHER_PARTS: readonly OtherPart[] = [
+  ["consensus with standard finality", "concepts/finality", "stable"],
+  ["the ledger", "concepts/ledger", "stable"],
+  ["the testnet", "build/testnet", "stable"],
+  ["chaos scenarios", "chaos/scenarios", "stable"],
+  ["the simulator", "chaos/simulator", "stable"],
+  ["the encrypted mempool", "concepts/encrypted-mempool", "beta"],
+  ["shared signature checks", "operate/shared-checks", "beta"],
+  ["state sync", "operate/state-sync", "beta"],
+  ["pruning", "operate/pruning", "beta"],
+  ["the SDK", "build/client", "beta"],
+  ["applications", "build/applications", "beta"],
+  ["the dashboard", "build/dashboard", "beta"],
+  ["the gateway", "build/gateway", "beta"],
+  ["CCXT", "build/ccxt", "beta"],
+  ["FIX", "build/fix", "beta"],
+  ["the detector", "build/surveillance", "beta"],
+];
+
+const MEANINGS: Readonly<Record<Maturity, string>> = {
+  stable: "The core, and the longest tested.",
+  beta: "Complete, and tested against an adversary. Not yet run with real money.",
+  experimental: "Do not put money behind it.",
+};
+
+const LINE_START = "[Maturity](../../README.md#maturity): ";
+
+interface Part {
+  readonly title: string;
+  readonly path: string;
+  readonly level: Maturity;
+  readonly module?: string;
+}
+
+type Declared = Pick<ModuleApi, "name" | "version" | "maturity">;
+
+/** `modules` has every version, the latest last. `pages` has the text of README.md and of each page, by its path. Returns a message for
+ *  each module without a level or page, and for each line that is missing or stale. */
+export function checkMaturity(modules: readonly Declared[], pages: ReadonlyMap<string, string>): string[] {
+  const expected = maturityLinesOf(modules);
+  const undeclared = modules.flatMap(({ name, version, maturity }) => [
+    ...(maturity === undefined ? [`version ${version} of ${name} has no level: give its declaration a maturity`] : []),
+    ...(Object.hasOwn(MODULE_PARTS, name) ? [] : [`${name} has no page: name one in scripts/docs/maturity.ts`]),
+  ]);
+  const stale = [...new Set([...expected.keys(), ...pages.keys()])].flatMap((path) => {
+    const isOfMaturity = (line: string): boolean =>
+      path === "README.md" ? MATURITY_LEVELS.some((level) => line.startsWith(`| **${level}** |`)) : line.startsWith(LINE_START);
+    const [found, lines] = [(pages.get(path) ?? "").split(/\r?\n/).filter(isOfMaturity).join("\n"), expected.get(path)?.join("\n") ?? ""];
+    return found === lines ? [] : [`${path} must say ${lines === "" ? "nothing on maturity" : `this on maturity:\n${lines}`}`];
+  });
+  return [...undeclared, ...stale];
+}
+
+/** By path: the rows of the README's table, and the line below each page's title. */
+export function maturityLinesOf(modules: readonly Declared[]): ReadonlyMap<string, readonly string[]> {
+  const pathOf = (page: string): string => posix.join("docs", `${page}.md`);
+  const parts: readonly Part[] = [
+    ...OTHER_PARTS.map(([title, page, level]) => ({ title, path: pathOf(page), level })),
+    ...Object.entries(MODULE_PARTS).flatMap(([module, [title, page]]) => {
+      const level = modules.findLast(({ name }) => name === module)?.maturity;
+      return level === undefined ? [] : [{ title, path: pathOf(page), level, module }];
+    }),
+  ];
+  const rows = MATURITY_LEVELS.map((level) => {
+    const links = parts.filter((part) => part.level === level).map(({ title, path }) => `[${title}](${path})`);
+    return `| **${level}** | ${MEANINGS[level]} | ${links.join(", ")} |`;
+  });
+  const lines = [...Map.groupBy(parts, ({ path }) => path)].map(([path, ofPage]) => [path, ofPage.map(lineOf)] as const);
+  return new Map([["README.md", rows], ...lines]);
+}
+
+function lineOf({ level, module }: Part): string {
+  const warning = level === "experimental" ? ` ${MEANINGS.experimental}` : "";
+  return `${LINE_START}**${level}**${module === undefined ? "" : ` (\`${module}\`)`}.${warning}`;
+}
