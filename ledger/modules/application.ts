@@ -98,7 +98,7 @@ export interface ApplicationDeclaration<Name, T, O, E, Errors, Q, P> {
   readonly id?: number;
   /** 1 when left out. */
   readonly version?: number;
-  /** Shown by `sealstone module` and `upgrade plan`. It is no part of the hash, so it can change without an upgrade. */
+  /** MK60: shown by `sealstone module` and `upgrade plan`. It is no part of the hash, so it can change without an upgrade. */
   readonly maturity?: Maturity;
   /** The version that this one replaces on a running chain. Nodes need it to execute the blocks before the upgrade. */
   readonly previous?: P;

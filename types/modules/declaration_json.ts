@@ -21,7 +21,7 @@ export const declarationSchema = t
     id: t.u8,
     name: t.string,
     version: t.u16,
-    maturity: t.optional(t.string).describe("stable, beta or experimental. An application may have none."),
+    maturity: t.optional(t.string).describe("One of stable, beta and experimental. An application may have none."),
     needs: t.list(t.object({ id: t.u8, name: t.string, version: t.u16 }), MODULE_ID_MAX),
     parameters: fields,
     tables: t.list(t.object({ name: t.string, key: fields, value: fields, depth: t.u8, ordered: t.bool }), TABLES_MAX),
