@@ -1,4 +1,4 @@
-/** The results of transactions that end before their operations (L4, L15, GW15). */
+/** The results of transactions that end before their operations (L4, L15, GW15). After `blockFull` the SDK sends again (GW18). */
 
 import type { Outcome } from "../../types/transactions/receipt_column.ts";
 import { TRANSACTION_CODES as CODES, type TransactionCodeName } from "../../types/transactions/result_codes.ts";
