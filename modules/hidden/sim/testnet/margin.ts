@@ -80,10 +80,16 @@ export async function startMargin(traffic: Traffic, accounts: readonly FundedAcc
   return {
     begin() {
       times.beganMs = Date.now();
-      if (drop.percent > 0) times.fallsAtMs = times.beganMs + CALM_MS;
       const half = Math.floor(owners.length / 2);
+      const dealt = new Set<number>();
+      // PM13: on a busy machine the first deals take longer than the calm.
+      const onDealt = (index: number): void => {
+        if (drop.percent > 0 && dealt.add(index).size === half)
+          times.fallsAtMs = Math.min(times.fallsAtMs, Math.max(times.beganMs + CALM_MS, Date.now()));
+      };
+      const isBusy = context.isMeasured || drop.percent > 0;
       for (const [index, offline] of owners.slice(0, half).entries())
-        startPair(run, { offline, online: owners[half + index] as User, index, pairs: half });
+        startPair(run, { offline, online: owners[half + index] as User, index, pairs: half }, { isBusy, onDealt });
       // Without a fall the price stands still, and no band needs a keeper.
       for (const user of drop.percent > 0 ? [taker, ...owners.slice(half)] : []) startKeeper(run, user, user === taker);
     },
@@ -107,9 +113,10 @@ export async function openPerpetual(traffic: Traffic, accounts: readonly FundedA
 function startPair(
   { traffic, pool, times }: Run,
   pair: Readonly<Record<"offline" | "online", User> & Record<"index" | "pairs", number>>,
+  { isBusy, onDealt }: { readonly isBusy: boolean; readonly onDealt: (index: number) => void },
 ): void {
   const { offline, online, index, pairs } = pair;
-  const everyMs = (1_000 * pairs) / (traffic.context.isMeasured || times.fallsAtMs < Infinity ? DEALS_PER_SECOND : IDLE_DEALS_PER_SECOND);
+  const everyMs = (1_000 * pairs) / (isBusy ? DEALS_PER_SECOND : IDLE_DEALS_PER_SECOND);
   let dueMs = Date.now() + (index * everyMs) / pairs;
   async function deal(): Promise<void> {
     dueMs = Math.max(dueMs, Date.now() - everyMs) + everyMs;
@@ -128,6 +135,7 @@ function startPair(
       to: online.account ?? "",
     });
     const { height } = await online.hidden.deal({ ...terms, side: isBuy ? "sell" : "buy", offer, ...traffic.how });
+    onDealt(index);
     // The next offer names the new versions.
     await offline.hidden.module.status({}, { minHeight: height });
   }
