@@ -1,9 +1,9 @@
-/** CM6: the venue creates a second rollup, whose only owner leaves it, and retires it. */
+/** CM6: the venue creates a second rollup, whose only owner leaves it in both ways, and retires it. */
 
 import { tagOf } from "../../../crypto/validity/accounts.ts";
 import { type Script, type ScriptContext, send, waitFor } from "../../../simulator/combined/script.ts";
 import { SECOND_ASSET } from "../../../simulator/workload/genesis.ts";
-import { hexOfElement } from "../../../types/validity/elements.ts";
+import { ZERO_HEX } from "../../../types/validity/elements.ts";
 import { announcementOf } from "../../../types/venue/announcement.ts";
 import { slotsOf } from "../../oracles/sim/slots.ts";
 import { asVenue } from "../../venue/sim/scripts.ts";
@@ -17,8 +17,14 @@ export function* createAndRetire(context: ScriptContext): Script {
   yield* asVenue(context, announcementOf(validity, "create", { operator: operator.account, asset: SECOND_ASSET, shape: "small" }));
   const { rollup } = yield* waitFor((ledger) => viewOf(ledger)?.rollups.find((each) => each.operator === operator.account));
   yield send(operator, slotsOf(validity, "setUrl", { rollup, url: "https://example.org" }));
-  yield send(owner, slotsOf(validity, "open", { rollup, tag: tagOf(VIEW_KEY), keyNonce: 0n }));
-  yield send(owner, slotsOf(validity, "deposit", { rollup, amount: 50n }), slotsOf(validity, "exit", { rollup }));
-  yield send(owner, slotsOf(validity, "claim", { rollup, key: hexOfElement(0n) }));
+  const claims = [
+    slotsOf(validity, "claim", { rollup, key: ZERO_HEX }),
+    slotsOf(validity, "claimBalance", { rollup, balance: 0n, blinding: ZERO_HEX }),
+  ];
+  for (const claim of claims) {
+    yield send(owner, slotsOf(validity, "open", { rollup, tag: tagOf(VIEW_KEY), keyNonce: 0n }));
+    yield send(owner, slotsOf(validity, "deposit", { rollup, amount: 50n }), slotsOf(validity, "exit", { rollup }));
+    yield send(owner, claim);
+  }
   yield* asVenue(context, announcementOf(validity, "retire", { rollup }));
 }
