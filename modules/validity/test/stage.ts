@@ -51,15 +51,19 @@ export async function openStage(t, { version, people = 10 }) {
     await stage.operator.setUrl(OPERATOR_URL);
   }
 
-  /** Runs the operator until `isDone`. */
+  /** Runs the operator until `isDone`. Throws if it fails, or looks at the chain five times and does nothing. */
   async function runUntil(isDone) {
     stopping = new AbortController();
+    let looks = 0;
+    stage.onRead = (name) => name === "status" && ++looks === 5 && onEvent({ type: "failed", message: "the operator is idle" });
     function onEvent(event) {
+      looks = 0;
       stage.events.push(event);
       if (event.type === "failed" || isDone(event)) stopping.abort();
     }
     ended = stage.operator.run({ prover: { prove }, signal: stopping.signal, gatherMs: 0, onEvent });
     await ended;
+    stage.onRead = undefined;
     if (stage.events.at(-1).type === "failed") throw new Error(stage.events.at(-1).message);
   }
 
