@@ -1,8 +1,9 @@
 /** A user's account: an Ed25519 key pair, identified by its public key. The seed stays in memory and is never exposed. */
 
-import { ed25519PublicKeyOf, signEd25519 } from "../crypto/ed25519_noble.ts";
+import { ed25519PublicKeyOf } from "../crypto/ed25519_noble.ts";
 import { toHex } from "../types/bytes.ts";
 import { type AccountId, parseHash } from "../types/ids.ts";
+import { signerOfSeed } from "./runtime_ed25519.ts";
 
 export interface Account {
   readonly id: AccountId;
@@ -16,7 +17,7 @@ const SEED_BYTES = 32;
 export function accountFromSeed(seed: Uint8Array): Account | undefined {
   if (seed.length !== SEED_BYTES) return undefined;
   const own = new Uint8Array(seed);
-  return { id: toHex<AccountId>(ed25519PublicKeyOf(own)), sign: (message) => signEd25519(own, message) };
+  return { id: toHex<AccountId>(ed25519PublicKeyOf(own)), sign: signerOfSeed(own) };
 }
 
 /** A seed for a new account. Whoever has it can spend; store it encrypted. */

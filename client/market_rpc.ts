@@ -51,8 +51,11 @@ export interface MarketRpc {
   subaccount(id: SubaccountId, options?: CallOptions): Promise<Answer<SubaccountAnswer>>;
   /** The subaccount that an account trades for. Fails with the code "notFound" unless it is an agent. */
   agent(account: AccountId, options?: CallOptions): Promise<Answer<ResponseOf<typeof routes.agentRoute>>>;
-  /** An order's status, available a moment after its block. */
-  order(order: SubaccountId & { readonly id: number }, options?: CallOptions): Promise<Answer<OrderStatus>>;
+  /** An order's status, available a moment after its block. With `from`, the height that placed it, it is available at once. */
+  order(
+    order: SubaccountId & { readonly id: number; readonly from?: number | undefined },
+    options?: CallOptions,
+  ): Promise<Answer<OrderStatus>>;
   /** The trades of all subaccounts of an account. `before` is the previous page's `next`. */
   fills(
     query: { readonly account: AccountId; readonly before?: string | undefined; readonly count?: number | undefined },
@@ -82,7 +85,8 @@ export function createMarketRpc(get: Get): MarketRpc {
     candles: (query, options) => get(pathOf(routes.candlesRoute, { ...query, before: query.beforeMs }), candlesOf, options),
     subaccount: ({ owner, number }, options) => get(pathOf(routes.subaccountRoute, { id: owner, number, fast: 1 }), subaccountOf, options),
     agent: (id, options) => get(pathOf(routes.agentRoute, { id }), routes.agentRoute.response.read, options),
-    order: ({ owner, number, id }, options) => get(pathOf(routes.orderRoute, { id: owner, number, order: id }), orderStatusOf, options),
+    order: ({ owner, number, id, from }, options) =>
+      get(pathOf(routes.orderRoute, { id: owner, number, order: id, from }), orderStatusOf, options),
     fills: (query, options) => get(pathOf(routes.fillsRoute, { ...query, id: query.account }), fillsPageOf, options),
     latestFills: ({ market }, options) => get(pathOf(routes.latestFillsRoute, { market }), latestFillsOf, options),
     marketEvent: ({ height, index }, options) =>

@@ -71,3 +71,35 @@ export function takeNonce(account: AccountId, window: NonceWindow): number {
 export function releaseNonce(account: AccountId, nonce: number): void {
   takenBy.get(account)?.delete(nonce);
 }
+
+/** CL25: reserves the nonce after `last`, without a fresh window. `used` is the highest that is known to be used. Undefined if anything
+ *  else in this program has reserved one since, or if too many are unconfirmed. */
+export function takeNonceAfter(account: AccountId, { last, used }: { readonly last: number; readonly used: number }): number | undefined {
+  const taken = takenBy.get(account);
+  if (taken?.has(last) !== true || taken.has(last + 1) || last < used || last - used >= AHEAD_MAX) return undefined;
+  noteSigned(account, last + 1);
+  return last + 1;
+}
+
+/** Below `AHEAD_MAX`, with room for a few reservations of the caller's own. */
+const SPAN_MAX = 112;
+
+/** CL25: runs sends in the order of their calls, and none that is `SPAN_MAX` after one that has not ended. Its nonce would move the
+ *  chain's window (L3) towards a point where the earlier transaction can no longer run. */
+export function createNonceSpan(): <Result>(send: () => Promise<Result>) => Promise<Result> {
+  const waiting = new Map<number, () => void>();
+  const ended = new Set<number>();
+  let [oldest, next] = [0, 0];
+  return async (send) => {
+    const turn = next++;
+    if (turn >= oldest + SPAN_MAX) await new Promise<void>((resolve) => waiting.set(turn, resolve));
+    try {
+      return await send();
+    } finally {
+      for (ended.add(turn); ended.delete(oldest); oldest++) {
+        waiting.get(oldest + SPAN_MAX)?.();
+        waiting.delete(oldest + SPAN_MAX);
+      }
+    }
+  };
+}

@@ -76,7 +76,9 @@ function watch(via: Via, earlier: readonly { readonly transaction: PreparedTrans
       isTooLow = !answer.ok && answer.failure.type === "refused" && answer.failure.code === TOO_LOW;
       return answer;
     },
-    async transaction(hash, options) {
+    async transaction(hash, given) {
+      // CL24: waiting for one version would hide the result of another.
+      const options = earlier.length > 0 || isTooLow ? { signal: given?.signal } : given;
       const answer = await via.transaction(hash, options);
       if (!answer.ok || answer.value.type !== "unknown") return answer;
       for (const other of earlier) {

@@ -9,6 +9,7 @@ import { sealedEnvelopeCodec } from "../types/sealing/envelope.ts";
 import { signedTransactionCodec } from "../types/transactions/transaction.ts";
 import type { Account } from "./keys.ts";
 import type { PrepareResult } from "./open.ts";
+import { laterFormOf } from "./runtime_ed25519.ts";
 
 /** An Ed25519 key that may sign asynchronously. An `Account` is one. */
 export interface Signer {
@@ -22,6 +23,10 @@ type Signature = Uint8Array | ArrayBuffer;
 
 const SIGNATURE_BYTES = 64;
 
+/** CL27: a key of `accountFromSeed` signs with WebCrypto where that is the runtime's only Ed25519. */
+export const signatureOf = (signer: Signer, message: Uint8Array<ArrayBuffer>): Signature | Promise<Signature> =>
+  laterFormOf(signer.sign)?.(message) ?? signer.sign(message);
+
 /** Runs `signOpen` or `sealTransaction` with a signer. Those are synchronous, so a signature that comes later replaces a blank one. Rejects
  *  if the signer does, or if it returns no signature. */
 export async function signWith<Reason extends string>(
@@ -32,7 +37,7 @@ export async function signWith<Reason extends string>(
   const built = build({
     id: signer.id,
     sign(message) {
-      const signature = signer.sign(new Uint8Array(message));
+      const signature = signatureOf(signer, new Uint8Array(message));
       if (signature instanceof Uint8Array) return checked(signature);
       awaited = Promise.resolve(signature);
       return new Uint8Array(SIGNATURE_BYTES);

@@ -7,7 +7,9 @@ import { decodeMarketOperation, MARKET_OPERATION_KINDS } from "../types/markets/
 import type { Operation } from "../types/transactions/transaction.ts";
 import { type NewOrder, placeOrder } from "./market_operations.ts";
 import { priceBeyond, SLIPPAGE_PPM } from "./market_preview.ts";
+import { createNonceSpan } from "./nonces.ts";
 import { createSender, type SendError, type SenderOptions, type SendResult, unanswered, unsent } from "./sender.ts";
+import { isCancelling } from "./sender_state.ts";
 
 /** emptyBook: the other side of the book is empty. */
 export type TradeFlaw = SendError | "emptyBook";
@@ -34,10 +36,15 @@ export interface Trader {
 export function createTrader(options: TraderOptions): Trader {
   const { rpc } = options;
   const sender = createSender(options);
+  const inSpan = createNonceSpan();
 
   async function send(operations: readonly Operation[], { isSealed = operations.some(mayTake) }: SendOptions = {}): Promise<TradeResult> {
-    const transaction = await sender.prepare(operations, { isSealed });
-    return "type" in transaction ? transaction : sender.follow(transaction, { via: rpc });
+    async function sendNow(): Promise<TradeResult> {
+      const transaction = await sender.prepare(operations, { isSealed });
+      return "type" in transaction ? transaction : sender.follow(transaction, { via: rpc });
+    }
+    // CL25: a cancel never waits behind an order that is stuck.
+    return isCancelling(operations) ? sendNow() : inSpan(sendNow);
   }
 
   return {

@@ -263,7 +263,8 @@ async function fundingOf(
   return [...(held === undefined ? [openSubaccount({ subaccount })] : []), deposit({ subaccount, asset: asset.asset, grains })];
 }
 
-/** The node indexes an order a moment after its block. Until then it may report an earlier order with the same id. */
+/** CL28: a node answers from the events of the order's block. One of an earlier release waits for its index, and until then may report
+ *  an earlier order with the same id. */
 export async function outcomeOf(
   { client }: MarketsContext,
   market: MarketInfo,
@@ -272,7 +273,7 @@ export async function outcomeOf(
   const { id, side } = order;
   for (let count = 0; count < INDEX_POLLING.countMax; count++) {
     // The order is placed, so a read that fails must not look like an order that failed.
-    const status = await client.read(async (rpc) => orUndefined(await rpc.order(order))).catch(() => null);
+    const status = await client.read(async (rpc) => orUndefined(await rpc.order({ ...order, from: order.height }))).catch(() => null);
     if (status === null) break;
     if (status !== undefined && status.height >= order.height) return orderViewOf(market, id, status);
     await new Promise((resolve) => setTimeout(resolve, INDEX_POLLING.pauseMs));

@@ -22,11 +22,14 @@ export function createRelay(
 ): Pick<Rpc, "submit" | "transaction"> {
   const endpoints = nodes.inOrder();
   let turn = 0;
+  /** The node that was last given the transaction, or asked for it. */
+  let holder: Endpoint | undefined;
   let sinceMs = performance.now();
   const current = (): Endpoint => endpoints[turn % endpoints.length] as Endpoint;
 
   function moveOn(): void {
     turn += 1;
+    holder = undefined;
     sinceMs = performance.now();
   }
 
@@ -42,9 +45,17 @@ export function createRelay(
   }
 
   return {
-    submit: (bytes, options) => ask((rpc) => rpc.submit(bytes, options)),
+    async submit(bytes, options) {
+      const answer = await ask((rpc) => rpc.submit(bytes, options));
+      holder = answer.ok ? current() : undefined;
+      return answer;
+    },
     async transaction(_, options) {
-      const answer = await ask((rpc) => statusAt(rpc, transaction, options));
+      // CL24: a node that may not have the bytes gets them without a wait.
+      const waitMs = holder === current() ? Math.min(options?.waitMs ?? 0, patienceMs) : 0;
+      holder = current();
+      const asked = { signal: options?.signal, waitMs };
+      const answer = await ask((rpc) => statusAt(rpc, transaction, asked));
       if (answer.ok && answer.value.type === "executed") nodes.prefer(current());
       else if (answer.ok && performance.now() - sinceMs > patienceMs) moveOn();
       return answer;
@@ -73,6 +84,6 @@ async function resubmitIfUnknown(rpc: Rpc, transaction: Relayed, options: CallOp
   const code = sent.failure.type === "refused" ? sent.failure.code : undefined;
   if (code === "feeTooLow") return { ok: true, value: { ...answer.value, dropped: answer.value.dropped ?? refusalOf(code) } };
   if (code !== "expired") return answer;
-  const after = await rpc.transaction(transaction.hash, options);
+  const after = await rpc.transaction(transaction.hash, { signal: options?.signal });
   return after.ok && after.value.type === "unknown" ? { ok: true, value: { ...after.value, dropped: refusalOf("expired") } } : after;
 }

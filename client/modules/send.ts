@@ -4,11 +4,13 @@ import { hashTransaction } from "../../crypto/hashes.ts";
 import { assert } from "../../types/assert.ts";
 import { SEALING_SUITES } from "../../types/sealing/sealing.ts";
 import type { Operation } from "../../types/transactions/transaction.ts";
-import { envelopeOf } from "../follow.ts";
+import { envelopeOf, type FollowResult } from "../follow.ts";
+import { createNonceSpan } from "../nonces.ts";
 import { followOffers, type Offers } from "../offers.ts";
 import type { PreparedTransaction } from "../open.ts";
 import { createWake, type SendAsIs, UNSHOWN_ADVICE, type Wake, withRevivalAdvice } from "../rent/waking.ts";
 import { createSender, type Draft, EXPIRES_AFTER, FOLLOW_PAUSES, type Sender } from "../sender.ts";
+import { isTrading } from "../sender_state.ts";
 import { type Failure, fail, unanswered, withAdvice } from "./failures.ts";
 import type { ModuleOperation, OperationResult, TransactionOptions, WaitOptions } from "./interface.ts";
 import { createLimiter } from "./limiter.ts";
@@ -34,6 +36,8 @@ const URGENT_IN_FLIGHT_MAX = 32;
 type Sent = Naming & WaitOptions & Pick<Offers, "earlier">;
 interface Following extends Sent, Pick<Offers, "raise"> {
   readonly wasSent: boolean;
+  /** Gets the result before its proof. True ends the call without one. */
+  readonly isReplaced?: ((result: FollowResult) => Promise<boolean>) | undefined;
   readonly onFollowed?: ((followed: Pick<Offers, "transaction" | "earlier">) => void) | undefined;
 }
 
@@ -45,6 +49,7 @@ export function createTransactions(session: Session): Transactions {
   const sentWith = new WeakMap<object, Sent>();
   const inTurn = createLimiter(IN_FLIGHT_MAX);
   const inUrgentTurn = createLimiter(URGENT_IN_FLIGHT_MAX);
+  const inSpan = createNonceSpan();
 
   const sendAsIs: SendAsIs = async (operations, options) => {
     const encoded = encodeOperations(operations, { isAtomic: false });
@@ -59,7 +64,7 @@ export function createTransactions(session: Session): Transactions {
     if (!signed.ok) return notSent(signed);
     const how = { parts: encoded.parts, codes, prove };
     sentWith.set(signed.transaction, how);
-    let isAboveCap = false;
+    let [isAboveCap, isNonceTaken] = [false, false];
     const raise: Offers["raise"] = async ({ isInDoubt }) => {
       // FE17: whoever stores the bytes resumes only the last version, and must not have an earlier one run instead.
       if (isInDoubt && options.onSigned !== undefined) return undefined;
@@ -76,7 +81,13 @@ export function createTransactions(session: Session): Transactions {
       wasSent: false,
       raise,
       onFollowed: noteFollowed(how, options),
+      async isReplaced(followed) {
+        isNonceTaken = await drafted.draft.settle(followed, signal);
+        return isNonceTaken;
+      },
     });
+    // CL26: the sender now reads its nonces, so this does not repeat.
+    if (isNonceTaken) return submit(await draftWith({ session, senders, encoded, options }), encoded, options);
     if (result.type !== "unfinished") return withRevivalAdvice(result, drafted.draft);
     // A replaced sealing key may be the reason.
     for (const sender of senders.values()) sender.forgetKey();
@@ -117,7 +128,8 @@ export function createTransactions(session: Session): Transactions {
         return notSent(fail("badInput", "`nonce` must be a whole number from 0 to 2^53 - 1."));
       const encoded = encodeOperations(operations, { isAtomic: atomic });
       if (!encoded.ok) return notSent(encoded);
-      return (urgent ? inUrgentTurn : inTurn)(() => sendEncoded(encoded, options));
+      const send = () => (urgent ? inUrgentTurn : inTurn)(() => sendEncoded(encoded, options));
+      return urgent || !isTrading(encoded.slots) ? send() : inSpan(send);
     },
     async resume(given, options) {
       const bytes = given instanceof Uint8Array ? given : given?.bytes;
@@ -236,6 +248,7 @@ async function awaitResult(session: Session, first: PreparedTransaction, how: Fo
     earlier,
   } = await followOffers(offers, { deadlineMs: options.deadlineMs, signal, wasSent, ...FOLLOW_PAUSES });
   how.onFollowed?.({ transaction, earlier });
+  const isReplaced = (await how.isReplaced?.(followed)) === true;
   const relayed = { ...transaction, expiryHeight };
   // The expiry comes from the signed bytes, since a node could report an earlier one.
   const unfinished = { ok: false, type: "unfinished", transaction, mayHappenUntil: expiryHeight } as const;
@@ -247,9 +260,10 @@ async function awaitResult(session: Session, first: PreparedTransaction, how: Fo
     const others = `It was signed again with a higher fee, and may also run as ${earlier.map(({ hash }) => hash).join(" or ")}.`;
     return { ...unfinished, reason, advice: `${advice} ${others}` };
   }
-  const outcome: Outcome | Failure = prove
-    ? await nodes.ask((node) => proveResult(node, relayed, signal), signal)
-    : { ok: true, status: followed.status, proven: "none" };
+  const outcome: Outcome | Failure =
+    prove && !isReplaced
+      ? await nodes.ask((node) => proveResult(node, relayed, signal), signal)
+      : { ok: true, status: followed.status, proven: "none" };
   if (!outcome.ok) {
     const advice = `A node reports it in block ${followed.status.height}, but gave no proof (${outcome.reason}). ${outcome.advice}`;
     return { ...unfinished, reason: signal?.aborted === true ? "aborted" : "unproven", advice };

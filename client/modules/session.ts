@@ -6,7 +6,7 @@ import type { Fetch } from "../http.ts";
 import { accountFromSeed, parseId } from "../keys.ts";
 import type { LightClientOptions } from "../light_client.ts";
 import { SEND_DEADLINE_MS, type SenderOptions } from "../sender.ts";
-import type { Signer } from "../signer.ts";
+import { type Signer, signatureOf } from "../signer.ts";
 import { DEFAULT_URL } from "../testnet.ts";
 import { type CheckModules, createModuleCheck } from "./activation.ts";
 import { checkKeys, inputError, show } from "./errors.ts";
@@ -100,7 +100,7 @@ export function idOf<Id extends string = AccountId>(text: string, name: string):
 function signerOf(account: ClientOptions["account"]): Session["signer"] {
   if (account === undefined) return undefined;
   if (typeof account === "object" && account !== null && "sign" in account)
-    return { id: idOf(account.id, "account.id"), sign: (message) => account.sign(message) };
+    return { id: idOf(account.id, "account.id"), sign: (message) => signatureOf(account, message) };
   const hex = typeof account === "string" ? parseId(account) : undefined;
   const seed = hex === undefined ? account : fromHex(hex);
   const signer = seed instanceof Uint8Array ? accountFromSeed(seed) : undefined;

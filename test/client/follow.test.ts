@@ -277,3 +277,20 @@ t.test("submitAndFollow: whoever stops following hears until which height the pa
     "by its hash alone, as the node says",
   );
 });
+
+t.test("CL24: followTransaction: asks the node to wait, never past the deadline, and polls once too many wait", async (t) => {
+  const full = { ...busy, message: "too many requests wait for transactions already", retryAfterMs: 1_000 };
+  async function waitsOf(statuses: readonly (TransactionStatus | RpcFailure)[], more = {}) {
+    const { rpc, options } = scriptOf<TransactionStatus>({ statuses });
+    const waits: unknown[] = [];
+    const transaction = (_: unknown, { waitMs }) => {
+      waits.push(waitMs);
+      return rpc.transaction();
+    };
+    t.equal((await followTransaction({ transaction }, HASH, { ...options, onStatus: undefined, ...more })).type, "executed");
+    return waits;
+  }
+  t.strictSame(await waitsOf([pending, pending, executed]), [1_000, 990, 970]);
+  t.strictSame(await waitsOf([full, pending, executed]), [1_000, undefined, undefined]);
+  t.strictSame(await waitsOf([pending, executed], { onStatus: () => undefined }), [undefined, undefined]);
+});

@@ -2,7 +2,7 @@
 
 import fc from "fast-check";
 import t from "tap";
-import { handOutNonces, type NonceWindow, noteSigned } from "../../client/nonces.ts";
+import { createNonceSpan, handOutNonces, type NonceWindow, noteSigned, takeNonce, takeNonceAfter } from "../../client/nonces.ts";
 import { sha256 } from "../../crypto/hashes.ts";
 import { asciiBytes, toHex } from "../../types/bytes.ts";
 import type { AccountId } from "../../types/ids.ts";
@@ -65,4 +65,34 @@ t.test("handOutNonces: any mix of looks and signatures up to a hundred in flight
     return true;
   });
   holds(t, property, 200);
+});
+
+t.test("CL25: takeNonceAfter: counts only while nothing else takes nonces, and not far beyond the confirmed ones", async (t) => {
+  const account = idOf("counted");
+  t.equal(takeNonceAfter(account, { last: 6, used: 6 }), undefined, "it has never taken one");
+  t.equal(takeNonce(account, { base: 7, used: [] }), 7);
+  t.equal(takeNonceAfter(account, { last: 7, used: 6 }), 8);
+  handOutNonces(account, { base: 7, used: [] }, 1);
+  t.equal(takeNonceAfter(account, { last: 8, used: 8 }), undefined, "9 is reserved");
+  let last = takeNonce(account, { base: 7, used: [] });
+  while (takeNonceAfter(account, { last, used: 6 }) !== undefined) last++;
+  t.equal(last, 6 + 128);
+  t.equal(takeNonceAfter(account, { last, used: 7 }), last + 1);
+});
+
+t.test("CL25: createNonceSpan: one send that hangs stops the 112th after it, and all run in order once it fails", async (t) => {
+  const inSpan = createNonceSpan();
+  const stuck = Promise.withResolvers<void>();
+  const started: number[] = [];
+  const sends = Array.from({ length: 400 }, (_, index) =>
+    inSpan(async () => {
+      started.push(index);
+      if (index === 3) await stuck.promise;
+    }),
+  );
+  await new Promise((resolve) => setTimeout(resolve));
+  t.equal(started.length, 3 + 112);
+  stuck.reject(new Error("it failed"));
+  await Promise.allSettled(sends);
+  t.strictSame(started, [...sends.keys()]);
 });

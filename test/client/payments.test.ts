@@ -64,7 +64,7 @@ const refusing =
   (path, ask) =>
     route.test(path) ? Promise.resolve(Response.json({ error: { code: "notFound" } }, { status: 404 })) : ask();
 const down = () => Promise.reject(new Error("connection refused"));
-const STATUS = /^\/v1\/transactions\/\w+$/;
+const STATUS = /^\/v1\/transactions\/\w+(\?waitMs=\d+)?$/;
 
 t.test("CL15 CL16 CL18: pay: with defaults only, it seals, opens the payee, proves the result, and the next read shows it", async (t) => {
   const plain = createClient({ url: node.rpcUrl, account: `0x${toHex(seeds[0])}`, deadlineMs: 120_000, requestDeadlineMs: 60_000 });

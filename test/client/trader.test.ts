@@ -12,6 +12,7 @@ import {
   setAgent,
   submitAndFollow,
 } from "../../client/index.ts";
+import { signEd25519 } from "../../crypto/ed25519_noble.ts";
 import { chainIdOf, validatorSetContext } from "../../crypto/hashes.ts";
 import { assert } from "../../types/assert.ts";
 import { boundaryCodec } from "../../types/blocks/boundary.ts";
@@ -123,4 +124,21 @@ t.test("CL4: createTrader: a node that reports an impossible height gets nothing
   const trader = createTrader({ ...options, rpc: { ...options.rpc, status } });
   for (const isSealed of [false, true])
     t.match(await trader.send([placeOrder(ORDER)], { isSealed }), { type: "notSent", failure: { type: "malformed" } });
+});
+
+t.test("CL25: createTrader: the next order asks nothing before it is submitted, and any other transaction does", async (t) => {
+  const trader = createTrader({ ...options, rpc: { ...options.rpc } });
+  async function firstRequestOf(operation: Parameters<typeof trader.send>[0][number]): Promise<string | undefined> {
+    const from = node.asked.length;
+    t.match(await trader.send([operation], { isSealed: false }), { type: "executed" });
+    return node.asked[from];
+  }
+  await firstRequestOf(placeOrder(ORDER));
+  t.equal(await firstRequestOf(placeOrder(ORDER)), "POST /v1/transactions");
+  t.equal(await firstRequestOf(setAgent({ key: account.id, rights: "trade" })), "GET /v1/status");
+});
+
+t.test("CL27: accountFromSeed: the runtime gives the signatures of @noble/curves", async (t) => {
+  for (const message of [new Uint8Array(0), new Uint8Array(300).fill(9)])
+    t.strictSame(account.sign(message), signEd25519(new Uint8Array(32).fill(3), message));
 });

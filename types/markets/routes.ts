@@ -311,7 +311,12 @@ export const orderRoute = defineRoute({
   method: "GET",
   path: "/v1/accounts/:id/subaccounts/:number/orders/:order",
   summary: "The status of an order, also after its end. `height`, `index` and `timeMs` are those of its last event",
-  parameters: ofOrder,
+  parameters: {
+    ...ofOrder,
+    from: parameter(t.integer(0, HEIGHT_MAX).describe("the height at which it was placed; finds it also while the index is behind"), {
+      isOptional: true,
+    }),
+  },
   advice: "for example /v1/accounts/<key>/subaccounts/0/orders/7",
   response: t
     .object({

@@ -51,6 +51,18 @@ export function eventsButOfQuotes(events: Uint8Array): readonly PlacedEvent[] {
   return decodedWhere(events, (at) => events[at] === MARKET_EVENT_TYPES.fill || wordAt(view, at, EVENT.id + 1) < ORDER_ID_MAX / 2 ** 32);
 }
 
+/** The events that name an order with this id, of any subaccount. */
+export function eventsWithId(events: Uint8Array, id: number): readonly PlacedEvent[] {
+  const view = viewOf(events);
+  const [low, high] = [id % 2 ** 32, Math.floor(id / 2 ** 32)];
+  const hasId = (at: number, word: number): boolean => wordAt(view, at, word) === low && wordAt(view, at, word + 1) === high;
+  return decodedWhere(events, (at) =>
+    events[at] === MARKET_EVENT_TYPES.fill
+      ? hasId(at, EVENT.buyerId) || hasId(at, EVENT.sellerId)
+      : events[at] !== MARKET_EVENT_TYPES.market && hasId(at, EVENT.id),
+  );
+}
+
 function decodedWhere(events: Uint8Array, isWanted: (at: number) => boolean): readonly PlacedEvent[] {
   const found: PlacedEvent[] = [];
   for (let at = 0; at < events.length; at += MARKET_EVENT_BYTES) {

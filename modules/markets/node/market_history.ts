@@ -7,13 +7,14 @@ import { bytesEqual } from "../../../types/bytes.ts";
 import { type AccountId, Height } from "../../../types/ids.ts";
 import { MARKET_EVENT_BYTES, type MarketEvent } from "../../../types/markets/market_event.ts";
 import { EVENTS_DEPTH, type MarketEventProof, RECEIPTS_DEPTH, type ReceiptProof } from "../../../types/markets/market_proof.ts";
+import { ORDER_ID_MAX } from "../../../types/markets/markets.ts";
 import type { EventPosition } from "../../../types/rpc/values.ts";
 import { fillsFromEnd, type StreamedEvent, streamedEvents, withNames } from "./event_json.ts";
-import { eventsOfType } from "./event_scan.ts";
+import { eventsOfType, eventsWithId } from "./event_scan.ts";
 import type { MarketBlock, MarketEvents } from "./event_store.ts";
 import { siblingsOfEntry, siblingsOfPair } from "./event_trees.ts";
 import type { OrderIndex, OrderName } from "./order_index.ts";
-import { type OrderOutcome, outcomeOf } from "./order_outcome.ts";
+import { isEventOf, type OrderOutcome, outcomeOf } from "./order_outcome.ts";
 import type { MarketRecorder } from "./recorder.ts";
 import { type DayOfTrades, dayOfTrades } from "./ticker.ts";
 
@@ -33,8 +34,8 @@ export interface MarketHistory extends Pick<MarketEvents, "candles"> {
   }): readonly StreamedEvent[];
   /** The newest first. */
   trades(owner: AccountId, wanted: { readonly before: EventPosition | undefined; readonly count: number }): readonly StreamedEvent[];
-  /** Undefined: there was no such order, as far as this node knows. */
-  order(name: OrderName): OrderOutcome | undefined;
+  /** Undefined: there was no such order, as far as this node knows. It holds at `toHeight`. `from`: the order was placed no earlier. */
+  order(name: OrderName, from?: number): (OrderOutcome & { readonly toHeight: Height }) | undefined;
   /** The 24 hours up to `timeMs`, which is the time of the last executed block. */
   day(query: { readonly market: number; readonly timeMs: number }): DayOfTrades;
   /** For each of these time priorities, when its order entered the book. Undefined: this node lacks that block. */
@@ -52,6 +53,8 @@ export interface MarketHistory extends Pick<MarketEvents, "candles"> {
 const PAGE = 256;
 /** The most event bytes that are scanned for the latest trades. */
 const LOOKED_THROUGH_BYTES = 2 ** 24;
+/** CL28: how much of what the index lacks is scanned for one order. */
+const UNINDEXED = { heightsMax: 32, bytesMax: 2 ** 22 } as const;
 
 export function createMarketHistory(parts: {
   readonly events: MarketEvents;
@@ -95,15 +98,6 @@ export function createMarketHistory(parts: {
     return found.reverse();
   }
 
-  function* eventsOf(name: OrderName): Generator<StreamedEvent> {
-    for (let before: EventPosition | undefined; ; ) {
-      const positions = index.eventsOf(name, { before, count: PAGE });
-      for (const position of positions) yield* eventsAtPosition(position);
-      before = positions.at(-1);
-      if (positions.length < PAGE) return;
-    }
-  }
-
   return {
     get first() {
       return recorder.first;
@@ -115,10 +109,44 @@ export function createMarketHistory(parts: {
     eventAt: (position) => eventsAtPosition(position)[0],
     latestFills,
     trades: (owner, wanted) => index.tradesOf(owner, wanted).flatMap(eventsAtPosition),
-    order: (name) => outcomeOf(name, eventsOf(name)),
+    order: createOrderReader(parts, { blockAt, eventsAtPosition }),
     candles: (query) => events.candles(query),
     ...currentReadsOf(events, recorder),
     ...proversOf(events, recorder),
+  };
+}
+
+/** CL28: the index follows execution with a delay, so the blocks that it lacks are scanned. */
+function createOrderReader(
+  { recorder, index }: { readonly recorder: MarketRecorder; readonly index: OrderIndex },
+  read: { blockAt(height: Height): MarketBlock | undefined; eventsAtPosition(position: EventPosition): readonly StreamedEvent[] },
+): MarketHistory["order"] {
+  /** The newest first. */
+  function* eventsOf(name: OrderName, unindexed: readonly StreamedEvent[], from: number): Generator<StreamedEvent> {
+    yield* unindexed.toReversed();
+    for (let before: EventPosition | undefined; from <= index.height; ) {
+      const positions = index.eventsOf(name, { before, count: PAGE });
+      for (const position of positions) if (position.height >= from) yield* read.eventsAtPosition(position);
+      before = positions.at(-1);
+      if (positions.length < PAGE) return;
+    }
+  }
+
+  return (name, from = 0) => {
+    const first = Math.max(index.height + 1, recorder.first, from);
+    const last = name.id < ORDER_ID_MAX ? Math.min(recorder.height, first + UNINDEXED.heightsMax - 1) : 0;
+    const unindexed: StreamedEvent[] = [];
+    let toHeight = index.height;
+    for (let height = first, bytes = 0; height <= last && bytes < UNINDEXED.bytesMax; height++) {
+      const block = read.blockAt(Height.of(height));
+      if (block === undefined) break;
+      bytes += block.events.length;
+      toHeight = block.height;
+      for (const event of withNames(eventsWithId(block.events, name.id), block, (slot) => recorder.nameOf(slot, block.height)))
+        if (isEventOf(name, event)) unindexed.push(event);
+    }
+    const outcome = outcomeOf(name, eventsOf(name, unindexed, from));
+    return outcome && { ...outcome, toHeight };
   };
 }
 

@@ -66,6 +66,7 @@ export function startOrderIndex(options: {
 
   const work = createBackgroundWork({
     proceed,
+    lag: () => recorder.height - places.height,
     onFailure: (reason) => log.warn({ height: places.height, reason }, "the index of orders stands still and is tried again"),
   });
   work.noteMore();

@@ -65,6 +65,14 @@ export function outcomeOf(name: OrderName, events: Iterable<StreamedEvent>): Ord
   };
 }
 
+export function isEventOf({ owner, number, id }: OrderName, { event, names }: StreamedEvent): boolean {
+  const orders = event.type === "market" ? [] : event.type === "fill" ? [event.buyer, event.seller] : [event];
+  return orders.some((order) => {
+    const name = names.get(order.subaccount);
+    return order.id === id && name?.owner === owner && name.number === number;
+  });
+}
+
 function stepOf({ owner, number, id }: OrderName, { event, names, block, index }: StreamedEvent): Step | undefined {
   const { height, timeMs } = block;
   if (event.type === "market") return undefined;

@@ -138,10 +138,10 @@ function routesOfAccounts(view: MarketsView): readonly ServedRoute[] {
       const shardHoldings = reader.sharding?.holdingsOf({ owner, number }).filter(({ shard }) => shard !== HUB);
       return { height, timeMs, ...subaccount, shardHoldings, orders, ...(proven ?? NOT_PROVEN) };
     }),
-    serveMarkets(orderRoute, ({ id: owner, number, order: id }, { history }) => {
+    serveMarkets(orderRoute, ({ id: owner, number, order: id, from }, { history }) => {
       if (history === undefined) return failureResponse(NO_HISTORY);
-      const outcome = history.order({ owner, number, id });
-      if (outcome !== undefined) return { toHeight: history.indexedHeight, id, ...outcome };
+      const outcome = history.order({ owner, number, id }, from);
+      if (outcome !== undefined) return { id, ...outcome };
       const message = `this node knows no such order up to height ${history.indexedHeight}`;
       return failureResponse(notFound(message, "a new one is found a moment after its block"));
     }),

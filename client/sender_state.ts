@@ -1,0 +1,148 @@
+/** CL25: what a sender must know before it signs: the final height, its account and the prices. A trading transaction takes them from
+ *  earlier responses while those are recent, and counts its nonce. Any other transaction asks the node. */
+
+import "./codecs.ts";
+
+import type { FeeQuote } from "../types/fees/routes.ts";
+import type { AccountId, Height } from "../types/ids.ts";
+import { MARKET_OPERATION_KINDS } from "../types/markets/market_operation.ts";
+import { HEIGHT_MAX } from "../types/rpc/values.ts";
+import type { Operation } from "../types/transactions/transaction.ts";
+import type { AccountStatus } from "./answers.ts";
+import type { FollowResult } from "./follow.ts";
+import { type Answer, malformed } from "./http.ts";
+import { takeNonce, takeNonceAfter } from "./nonces.ts";
+import type { Rpc } from "./rpc.ts";
+import { hasRun, isNonceRefused } from "./taken_nonce.ts";
+
+export interface Seen {
+  readonly finalHeight: Height;
+  readonly own: AccountStatus;
+  /** Undefined on a chain with fixed fees. */
+  readonly quote: FeeQuote | undefined;
+  /** True if `own` was read for an earlier transaction. */
+  readonly isRemembered: boolean;
+}
+
+export interface SenderState {
+  /** Asks the node. */
+  read(asset: number): Promise<Answer<Seen>>;
+  /** Asks only for what is too old. Calls that overlap share their requests. */
+  recall(asset: number): Promise<Answer<Seen>>;
+  /** Reserves a nonce. Undefined if a remembered account no longer says which is free. */
+  takeNonce(seen: Seen, firstNonce: number): number | undefined;
+  /** Call with the height of any block that a node has just reported as final. */
+  noteHeight(height: Height): void;
+  /** After anything but a transaction that has run, the next one asks the node. */
+  noteResult(result: FollowResult, nonce: number): void;
+  /** Makes the next transaction ask the node. */
+  forget(): void;
+}
+
+/** A transaction lives for 300 blocks, and the fastest chain makes 200 in a second. */
+const HEIGHT_MS = 1_000;
+const ACCOUNT_MS = 10_000;
+/** An offer that is too low is raised with a fresh quote (FE17). Fixed prices and declared gas change only with a plan. */
+const QUOTE_MS = { dynamic: 1_000, fixed: 5_000 } as const;
+/** For this long after a nonce was not free, every transaction asks the node. */
+const SHARED_MS = 600_000;
+
+const { place, quote, cancel, cancelAll, cancelAfter } = MARKET_OPERATION_KINDS;
+const CANCEL_KINDS: readonly number[] = [cancel, cancelAll, cancelAfter];
+const TRADING_KINDS: readonly number[] = [place, quote, ...CANCEL_KINDS];
+
+/** Such a transaction takes nothing but its fee from the sender's account. */
+export const isTrading = (operations: readonly Operation[]): boolean => operations.every((each) => TRADING_KINDS.includes(each?.kind));
+export const isCancelling = (operations: readonly Operation[]): boolean => operations.every((each) => CANCEL_KINDS.includes(each?.kind));
+
+/** A response, and when it was asked for. */
+interface Kept<Value> {
+  value: Value | undefined;
+  sinceMs: number;
+  asking: Promise<Answer<Value>> | undefined;
+}
+
+/** What does not depend on the account. The senders of one `rpc` share it. */
+interface ChainState {
+  readonly status: Kept<{ readonly finalHeight: Height; readonly hasDynamicFees?: boolean | undefined }>;
+  readonly quote: Kept<FeeQuote>;
+}
+
+const nothingKept = <Value>(): Kept<Value> => ({ value: undefined, sinceMs: 0, asking: undefined });
+const chainStates = new WeakMap<object, ChainState>();
+
+export function createSenderState(rpc: Pick<Rpc, "status" | "account" | "fees">, account: AccountId): SenderState {
+  const chain = chainStates.get(rpc) ?? { status: nothingKept(), quote: nothingKept() };
+  chainStates.set(rpc, chain);
+  let own = nothingKept<AccountStatus>();
+  /** The last nonce that this sender took, and the highest that is known to be used. */
+  let [lastNonce, usedNonce] = [-1, -1];
+  let sharedUntilMs = 0;
+
+  async function look(asset: number, { mayRemember }: { readonly mayRemember: boolean }): Promise<Answer<Seen>> {
+    const limit = (ageMsMax: number): number => (mayRemember ? ageMsMax : 0);
+    // CS14: an account that is not open, or whose lease has lapsed, may have to be revived first.
+    const isSettled = own.value?.available !== undefined && own.value.lease !== "lapsed";
+    if (!isSettled) own.value = undefined;
+    const before = own.value;
+    const [status, mine] = await Promise.all([
+      get(chain.status, limit(HEIGHT_MS), () => rpc.status()),
+      get(own, limit(ACCOUNT_MS), () => rpc.account({ account, asset }, { nonces: 0 })),
+    ]);
+    if (!status.ok) return status;
+    if (!mine.ok) return mine;
+    const { finalHeight, hasDynamicFees } = status.value;
+    if (finalHeight > HEIGHT_MAX) return malformed(`the node reports the impossible height ${finalHeight}`);
+    const quoteMs = chain.quote.value?.isFixed === true ? QUOTE_MS.fixed : limit(QUOTE_MS.dynamic);
+    const prices = hasDynamicFees === true ? await get(chain.quote, quoteMs, () => rpc.fees()) : undefined;
+    if (prices?.ok === false) return prices;
+    return { ok: true, value: { finalHeight, own: mine.value, quote: prices?.value, isRemembered: mine.value === before } };
+  }
+
+  const state: SenderState = {
+    read: (asset) => look(asset, { mayRemember: false }),
+    recall: (asset) => look(asset, { mayRemember: performance.now() >= sharedUntilMs }),
+    takeNonce({ own: { nonces }, isRemembered }, firstNonce) {
+      const window = nonces ?? { base: firstNonce, used: [] };
+      const nonce = isRemembered ? takeNonceAfter(account, { last: lastNonce, used: usedNonce }) : takeNonce(account, window);
+      if (!isRemembered) usedNonce = window.used.at(-1) ?? window.base - 1;
+      lastNonce = nonce ?? lastNonce;
+      return nonce;
+    },
+    noteHeight(finalHeight) {
+      const { status } = chain;
+      if (status.value === undefined || finalHeight <= status.value.finalHeight || finalHeight > HEIGHT_MAX) return;
+      status.value = { finalHeight, hasDynamicFees: status.value.hasDynamicFees };
+      status.sinceMs = performance.now();
+    },
+    noteResult(result, nonce) {
+      if (isNonceRefused(result)) sharedUntilMs = performance.now() + SHARED_MS;
+      if (result.type !== "executed" || !hasRun(result.status.code)) return state.forget();
+      usedNonce = Math.max(usedNonce, nonce);
+      state.noteHeight(result.status.height);
+    },
+    forget() {
+      own = nothingKept();
+      chain.status.value = undefined;
+      if (chain.quote.value?.isFixed !== true) chain.quote.value = undefined;
+    },
+  };
+  return state;
+}
+
+/** With an `ageMsMax` of 0 it makes a request of its own. */
+function get<Value>(kept: Kept<Value>, ageMsMax: number, ask: () => Promise<Answer<Value>>): Answer<Value> | Promise<Answer<Value>> {
+  const nowMs = performance.now();
+  if (kept.value !== undefined && nowMs - kept.sinceMs < ageMsMax) return { ok: true, value: kept.value };
+  if (ageMsMax > 0 && kept.asking !== undefined) return kept.asking;
+  const asking = ask()
+    .then((answer) => {
+      if (answer.ok && nowMs >= kept.sinceMs) Object.assign(kept, { value: answer.value, sinceMs: nowMs });
+      return answer;
+    })
+    .finally(() => {
+      if (kept.asking === asking) kept.asking = undefined;
+    });
+  kept.asking = asking;
+  return asking;
+}
