@@ -21,7 +21,13 @@ const WAITING_MAX = 50_000;
 /** The limit on the text of one event, which must hold a block. */
 const CHARACTERS_MAX = 16 * 1024 * 1024;
 
-export function openSocket(Socket: typeof WebSocket, url: string, signal: AbortSignal | undefined): EventConnection {
+/** `read` gives the events of a message, or undefined to end the connection. */
+export function openSocket(
+  Socket: typeof WebSocket,
+  url: string,
+  signal: AbortSignal | undefined,
+  read = (data: unknown): readonly JsonObject[] | undefined => eventsIn(String(data)),
+): EventConnection {
   let hasWorked = false;
   async function* listen(): AsyncGenerator<JsonObject> {
     let waiting: JsonObject[] = [];
@@ -35,12 +41,15 @@ export function openSocket(Socket: typeof WebSocket, url: string, signal: AbortS
       socket.close();
     };
     let silence = setTimeout(end, SILENCE_MS_MAX);
+    socket.binaryType = "arraybuffer";
     socket.onmessage = ({ data }) => {
+      if (!isOpen) return;
       hasWorked = true;
       clearTimeout(silence);
       silence = setTimeout(end, SILENCE_MS_MAX);
-      waiting.push(...eventsIn(String(data)));
-      if (waiting.length > WAITING_MAX) end();
+      const events = read(data);
+      waiting.push(...(events ?? []));
+      if (events === undefined || waiting.length > WAITING_MAX) end();
       else update.resolve();
     };
     socket.onclose = end;

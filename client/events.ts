@@ -63,6 +63,8 @@ export interface EventSource {
   readonly baseUrl: string;
   /** Runs before each connection. A failure counts as that of the connection. */
   readonly check?: () => Promise<RpcFailure | undefined>;
+  /** OL12: a quicker connection for the same events, which is tried first. Undefined: there is none. */
+  readonly openLink?: ((from: Height) => Promise<EventConnection | undefined>) | undefined;
 }
 
 /** CL13: moves to the next source whenever a connection ends, and resumes there. It ends with "refused" when the last source has refused. */
@@ -94,7 +96,7 @@ interface Ended {
 }
 
 function createSource(
-  { baseUrl, check }: EventSource,
+  { baseUrl, check, openLink }: EventSource,
   { options, cursor }: { readonly options: Omit<FollowEventsOptions, "baseUrl">; readonly cursor: ReturnType<typeof createCursor> },
 ) {
   const { signal } = options;
@@ -105,6 +107,18 @@ function createSource(
   const Socket = hasPassword ? undefined : (options.WebSocket ?? (globalThis.WebSocket as typeof WebSocket | undefined));
   let statusRetries = 0;
   let isSocketGood = Socket !== undefined;
+
+  /** Returns whether anything came. */
+  async function* read(connection: EventConnection | undefined): AsyncGenerator<ChainEvent, boolean, undefined> {
+    let hasWorked = false;
+    for await (const item of connection?.events ?? []) {
+      hasWorked = true;
+      const event = cursor.take(item);
+      if (event !== undefined) yield event;
+    }
+    return hasWorked;
+  }
+
   return {
     /** Yields the events of one connection. */
     async *connect(): AsyncGenerator<ChainEvent, Ended, undefined> {
@@ -116,15 +130,12 @@ function createSource(
         if (!first.ok) return { failure: first.failure, hasWorked: false };
         cursor.next = first.value;
       }
+      const hasLinkWorked = yield* read(await openLink?.(cursor.next));
+      if (hasLinkWorked || signal?.aborted === true) return { failure: undefined, hasWorked: hasLinkWorked };
       const url = `${target.url}?${queryOf(options, cursor.next)}`;
       const connection: EventConnection =
         isSocketGood && Socket !== undefined ? openSocket(Socket, url, signal) : openStream(fetchLike, { ...target, url }, signal);
-      let hasWorked = false;
-      for await (const item of connection.events) {
-        hasWorked = true;
-        const event = cursor.take(item);
-        if (event !== undefined) yield event;
-      }
+      const hasWorked = yield* read(connection);
       // Proxies and nodes of older releases may not support WebSockets.
       if (!connection.hasWorked()) isSocketGood = !isSocketGood && Socket !== undefined;
       return { failure: connection.refusal(), hasWorked };

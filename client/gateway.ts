@@ -5,6 +5,7 @@
 import "./codecs.ts";
 import { type ChainId, parseHash } from "../types/ids.ts";
 import type { ModuleApi } from "../types/modules/declaration.ts";
+import { orderLinkRoute } from "../types/rpc/order_link.ts";
 import { createChainKnowledge } from "./chain_knowledge.ts";
 import { isModuleRead, proveModuleRead } from "./gateway_modules.ts";
 import { type Asking, type Attempt, createNodeSearch, type NodeFailure, type NodeResponse } from "./gateway_nodes.ts";
@@ -12,6 +13,7 @@ import { proveAnswer, TOO_OLD } from "./gateway_proofs.ts";
 import { type Fetch, type HttpAnswer, type HttpRequest, RETRY_AFTER_MS_MAX, readBody, request as send } from "./http.ts";
 import { integerOf, type JsonObject, objectOf, textOf } from "./json.ts";
 import { createNodeLightClient, type LightClientOptions } from "./light_client.ts";
+import { type ClientSocket, createLinkRelay } from "./links/gateway.ts";
 import { httpUrlOf, withoutCredentials } from "./node_address.ts";
 import { createRpc } from "./rpc.ts";
 
@@ -33,6 +35,14 @@ export interface GatewayOptions {
   /** Defaults to the runtime's `fetch`. */
   readonly fetch?: Fetch;
   readonly nowMs?: () => number;
+  /** False passes on no order links, so that every result is checked here. With a `fetch` of the caller's, none are passed on either. */
+  readonly orderLinks?: boolean;
+}
+
+export interface Gateway {
+  readonly fetch: (request: Request) => Promise<Response>;
+  /** Passes on an order link that a server has upgraded itself, as on Node. `address` is the request's URL. */
+  readonly passLink: (socket: ClientSocket, address: string) => void;
 }
 
 type Sent = Pick<HttpRequest, "body" | "signal">;
@@ -65,10 +75,11 @@ const RATE_LIMITED: JsonObject = {
 const OF_SETTINGS = ["otherChain", "otherCheckpoint", "checkpointNeeded"];
 
 /** Creates a `fetch` handler that verifies the responses of nodes, for edge functions and servers. */
-export function createGateway(options: GatewayOptions): { readonly fetch: (request: Request) => Promise<Response> } {
+export function createGateway(options: GatewayOptions): Gateway {
   const { nodes, chainId, modules = [], deadlineMs = DEADLINE_MS, nowMs = () => Date.now() } = options;
   const fetchLike: Fetch = options.fetch ?? ((url, init) => fetch(url, init));
   const knowledge = createChainKnowledge();
+  const links = createLinkRelay(options.orderLinks === false || options.fetch !== undefined ? [] : nodes, deadlineMs);
   const search = createNodeSearch(
     nodes.map((node) => node.replace(/\/+$/, "")),
     nowMs,
@@ -118,6 +129,7 @@ export function createGateway(options: GatewayOptions): { readonly fetch: (reque
   }
 
   return {
+    passLink: links.pass,
     async fetch(request) {
       const { method, signal } = request;
       // Deno builds the URL from the Host header without checking it.
@@ -125,6 +137,8 @@ export function createGateway(options: GatewayOptions): { readonly fetch: (reque
       if (url === undefined) return answerOf(400, { error: { code: "badRequest", message: "the request's host or path is invalid" } });
       if (method === "OPTIONS")
         return new Response(null, { status: 204, headers: { ...HEADERS, "access-control-allow-headers": "content-type" } });
+      const upgraded = method === "GET" && url.pathname === orderLinkRoute.path ? links.upgrade(request) : undefined;
+      if (upgraded !== undefined) return upgraded;
       if (method === "GET" && (isRead(url) || isModuleRead(url, modules))) return firstGood(url, { body: undefined, signal });
       if (method !== "POST" || !SUBMISSIONS.includes(url.pathname))
         return answerOf(404, { error: { code: "notFound", message: `this gateway answers ${ROUTES}` } });

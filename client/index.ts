@@ -78,7 +78,7 @@ export {
   submitAndFollow,
   submitAndFollowBundle,
 } from "./follow.ts";
-export { createGateway, type GatewayOptions } from "./gateway.ts";
+export { createGateway, type Gateway, type GatewayOptions } from "./gateway.ts";
 export { type GenesisAnswer, validatorsOf } from "./genesis.ts";
 export { type GuardLimits, type GuardReceipt, type GuardsClient, guards, type ProtectionTerms } from "./guards/index.ts";
 export type { GuardStatus, GuardsOverview, PauseView, ProtectionView } from "./guards/views.ts";

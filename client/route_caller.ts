@@ -12,6 +12,8 @@ export interface RpcOptions {
   readonly deadlineMs: number;
   /** Defaults to the runtime's `fetch`. */
   readonly fetch?: Fetch | undefined;
+  /** False sends all transactions over HTTP. Default: over an order link, if the node offers one and `fetch` is the runtime's. */
+  readonly orderLinks?: boolean | undefined;
 }
 
 export interface RouteCallOptions<T> {

@@ -37,6 +37,8 @@ import { noteRules } from "./chain_rules.ts";
 import { type GenesisAnswer, genesisAnswerOf } from "./genesis.ts";
 import { type HistoryPage, historyPageOf } from "./history.ts";
 import type { Answer, RequestBody } from "./http.ts";
+import { objectOf } from "./json.ts";
+import { type LinkOffer, linkOffers } from "./links/offer.ts";
 import { createMarketRpc, type MarketRpc } from "./market_rpc.ts";
 import { handOutNonces } from "./nonces.ts";
 import { type CallRoute, callPath, createRouteCaller, type RpcOptions } from "./route_caller.ts";
@@ -99,7 +101,7 @@ export interface Rpc extends MarketRpc {
 
 /** Creates a typed client for one node's routes. It neither retries nor verifies. */
 export function createRpc(options: RpcOptions): Rpc {
-  const node = { baseUrl: options.baseUrl, deadlineMs: options.deadlineMs, fetch: options.fetch };
+  const node = { baseUrl: options.baseUrl, deadlineMs: options.deadlineMs, fetch: options.fetch, orderLinks: options.orderLinks };
   const call = createRouteCaller(node);
   const one: Rpc["submit"] = (bytes, { signal } = {}) => call(submitRoute, {}, { body: octets(bytes), read: acceptedOf, signal });
   const many: Rpc["submitMany"] = (transactions, { signal } = {}) => {
@@ -109,7 +111,12 @@ export function createRpc(options: RpcOptions): Rpc {
     };
     return call(submitBatchRoute, {}, { body: octets(transactionBatchCodec.encode(transactions)), read, signal });
   };
-  return {
+  const readStatus = (json: unknown): NodeStatus | undefined => {
+    const status = nodeStatusOf(json);
+    offer.chainId = objectOf(json)?.hasOrderLinks === true ? status?.chainId : undefined;
+    return status;
+  };
+  const rpc: Rpc = {
     ...createMarketRpc((path, read, { signal } = {}) => callPath(node, `/v1${path}`, { read, signal })),
     submit: gatherSubmissions({ one, many }),
     submitMany: many,
@@ -131,7 +138,7 @@ export function createRpc(options: RpcOptions): Rpc {
     fees: ({ signal } = {}) => call(feesRoute, {}, { signal }),
     forecast: ({ series, signal } = {}) => call(forecastRoute, { series }, { signal }),
     call,
-    status: ({ signal } = {}) => call(statusRoute, {}, { read: nodeStatusOf, signal }),
+    status: ({ signal } = {}) => call(statusRoute, {}, { read: readStatus, signal }),
     genesis: ({ signal } = {}) => call(genesisRoute, {}, { read: readGenesis, signal }),
     certificate: (height, { signal } = {}) => call(certificateRoute, { height, fast: 1 }, { read: certifiedBlockOf, signal }),
     boundaries: (from, { signal } = {}) => call(boundariesRoute, { from }, { read: (json) => boundaries.read(json)?.boundaries, signal }),
@@ -147,6 +154,9 @@ export function createRpc(options: RpcOptions): Rpc {
     bundle: (id, { signal } = {}) => call(bundleRoute, { id }, { read: (json) => bundleStatusOf(json, id), signal }),
     builder: ({ signal } = {}) => call(builderRoute, {}, { read: builderOf, signal }),
   };
+  const offer: LinkOffer = { connection: node, transaction: rpc.transaction };
+  linkOffers.set(rpc.submit, offer);
+  return rpc;
 }
 
 const boundaries = select(boundariesRoute.response, ["boundaries"]);

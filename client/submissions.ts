@@ -28,7 +28,7 @@ const [VERSION_BYTES, OFFSET_BYTES] = [1, 4];
 /** What the header `Retry-After` of a node's 503 says if the refusal names no time. */
 const RETRY_AFTER_MS = 1_000;
 /** Browsers have no end of the turn without a timer's delay, so they gather what is submitted before the next microtask. */
-const atTurnEnd = (globalThis as { setImmediate?: (act: () => void) => void }).setImmediate ?? ((act) => queueMicrotask(act));
+export const atTurnEnd = (globalThis as { setImmediate?: (act: () => void) => void }).setImmediate ?? ((act) => queueMicrotask(act));
 
 export function gatherSubmissions(routes: SubmitRoutes): Submit {
   let gathered: Submission[] = [];

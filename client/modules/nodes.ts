@@ -19,6 +19,7 @@ export interface NodesOptions extends Pick<LightClientOptions, "checkpoint" | "b
   readonly requestDeadlineMs: number;
   readonly deadlineMs: number;
   readonly fetch?: Fetch | undefined;
+  readonly orderLinks?: boolean | undefined;
 }
 
 /** A node that has shown the genesis of our chain. */
@@ -105,7 +106,7 @@ function createEndpoints(options: NodesOptions): readonly Endpoint[] {
   let { chainId } = options;
 
   async function connect(baseUrl: string): Promise<Node | Failure> {
-    const connection = { baseUrl, deadlineMs: options.requestDeadlineMs, fetch: options.fetch };
+    const connection = { baseUrl, deadlineMs: options.requestDeadlineMs, fetch: options.fetch, orderLinks: options.orderLinks };
     const plain = createRpc(connection);
     const answer = await plain.genesis();
     if (!answer.ok) return unanswered(answer.failure);

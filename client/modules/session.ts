@@ -29,6 +29,8 @@ export interface ClientOptions
   readonly requestDeadlineMs?: number | undefined;
   /** Default: the runtime's `fetch`. */
   readonly fetch?: Fetch | undefined;
+  /** False uses HTTP alone. Default: transactions and fills take an order link, if the node offers one and `fetch` is the runtime's. */
+  readonly orderLinks?: boolean | undefined;
 }
 
 export interface Session {
@@ -51,6 +53,7 @@ const OPTION_KEYS = [
   "deadlineMs",
   "requestDeadlineMs",
   "fetch",
+  "orderLinks",
   "bls",
   "suite",
   "fee",

@@ -2,9 +2,11 @@
 
 import type { Height } from "../../types/ids.ts";
 import { type ChainEvent, type EventSource, type FollowEventsOptions, followEventsOf } from "../events.ts";
+import { linkOffers } from "../links/offer.ts";
+import { linkUrlOf } from "../links/send.ts";
 import { orThrow } from "./errors.ts";
-import { unanswered } from "./failures.ts";
-import type { Endpoint } from "./nodes.ts";
+import { type Failure, unanswered } from "./failures.ts";
+import type { Endpoint, Node } from "./nodes.ts";
 import { chainOf } from "./reads.ts";
 import { idOf, type Session } from "./session.ts";
 
@@ -22,9 +24,28 @@ export async function* watch(session: Session, options: WatchOptions = {}): Asyn
   const account = options.account === undefined ? undefined : idOf(options.account, "account");
   const filter = { ...options, account, from: options.from as Height | undefined, fetch: session.options.fetch };
   await chainOf(session);
-  for await (const event of followEventsOf(session.nodes.inOrder().map(sourceOf), filter))
+  const sources = session.nodes.inOrder().map((endpoint) => ({ ...sourceOf(endpoint), openLink: linkOpenerOf(endpoint, filter) }));
+  for await (const event of followEventsOf(sources, filter))
     yield event.type === "refused" ? orThrow<never>(unanswered(event.failure), { what: "The event stream ended" }) : event;
 }
+
+const ORDER_EVENT_TYPES = ["fill", "rested", "gone"];
+
+/** OL12: an order link has the events of one account's orders, and no others. */
+function linkOpenerOf({ connect }: Endpoint, filter: Omit<FollowEventsOptions, "baseUrl">): EventSource["openLink"] {
+  const { account, types = [], signal } = filter;
+  if (account === undefined || types.length === 0 || !types.every((type) => ORDER_EVENT_TYPES.includes(type))) return undefined;
+  return async (from) => {
+    const node = await connect();
+    const url = node.ok ? linkUrlOf(node.connection) : undefined;
+    const status = node.ok && url !== undefined ? await node.rpc.status({ signal }) : undefined;
+    if (url === undefined || status?.ok !== true || !isOffered(node)) return undefined;
+    const loaded = await import("../links/events.ts").catch(() => undefined);
+    return signal?.aborted === true ? undefined : loaded?.openEventLink(url, from, { ...filter, account, types });
+  };
+}
+
+const isOffered = (node: Node | Failure): boolean => node.ok && linkOffers.get(node.rpc.submit)?.chainId === node.chain.chainId;
 
 const sourceOf = ({ baseUrl, connect }: Endpoint): EventSource => ({
   baseUrl,

@@ -3,6 +3,7 @@
  *  `sealed_progress.ts` measures. Everything is bounded, and the oldest entries are forgotten first. Only the store knows where a final
  *  transaction is. */
 
+import type { ExecutedBlock } from "../../engine/replica/interface.ts";
 import type { Refusal } from "../../types/application.ts";
 import { columnOf, type HashColumn } from "../../types/collections/hash_column.ts";
 import { HashMap } from "../../types/collections/hash_map.ts";
@@ -24,7 +25,16 @@ export interface Arrival {
   readonly isSealed: boolean;
 }
 
+/** OL3: gets the outcomes of all transactions, on the driver's path. */
+export interface OutcomeListener {
+  /** Each block once, ascending. */
+  onExecuted(blocks: readonly ExecutedBlock[]): void;
+  onDropped(hash: TransactionHash, refusal: Refusal): void;
+}
+
 export interface TransactionTracker {
+  /** The node's order links, once they exist. */
+  listener?: OutcomeListener | undefined;
   /** Call when the client's transaction came in; the latency counts from `atMs` on the monotonic clock. */
   noteAccepted(hash: TransactionHash, arrival: Arrival): void;
   noteAllAccepted(hashes: HashColumn, arrival: Arrival): void;

@@ -2,7 +2,7 @@
  *  The rules stand in SPEC.md. */
 
 import type { Exchange, Inquiry } from "../../p2p/interface.ts";
-import type { AccountId, Height } from "../../types/ids.ts";
+import type { AccountId, Height, TimestampMs } from "../../types/ids.ts";
 import type { Parameter } from "../../types/rpc/route.ts";
 import type { Shape } from "../../types/schema/index.ts";
 import type { ShardThreads } from "../../types/shards/port.ts";
@@ -31,6 +31,8 @@ export interface NodeModule<Service extends ModuleService = ModuleService> {
   readonly account?: { readonly fields?: Shape; read(view: ModuleView<Service>, account: AccountId): object };
   addMetrics?(kinds: MetricKinds, view: ModuleView<Service>): void;
   readonly topics?: EventTopics<Service>;
+  /** OL3: the events that order links send. Only the markets have them. Undefined while the chain has none. */
+  orderEvents?(service: Service | undefined): OrderEventSource | undefined;
   /** A question to every validator. Its answer appears in that peer's status, under the module's name. */
   inquiry?(service: Service | undefined): Omit<Inquiry, "name">;
   /** NM7: requests between nodes. `core.exchanges` sends them. */
@@ -67,6 +69,25 @@ export interface TopicEvent {
   readonly fields: Readonly<Record<string, unknown>>;
   /** Whose `?account=` filter it passes. */
   readonly accounts: readonly AccountId[];
+}
+
+export interface OrderEventSource {
+  /** The first height that it has, or will have. */
+  readonly first: Height;
+  /** For an executed height. Undefined: it is not held. */
+  at(height: Height): OrderEvents | undefined;
+}
+
+/** The market events of one block. */
+export interface OrderEvents {
+  readonly height: Height;
+  readonly timeMs: TimestampMs;
+  /** 64 bytes each (X58). */
+  readonly bytes: Uint8Array;
+  /** The events that concern an order of this account, ascending. */
+  indicesOf(account: AccountId): readonly number[];
+  /** The subaccounts of an event, each encoded as a `PARTY`: buyer and seller, or the order's own. */
+  partiesAt(index: number): readonly Uint8Array[];
 }
 
 /** A module's node part in one node. */

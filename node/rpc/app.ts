@@ -15,6 +15,7 @@ import { healthRoutes } from "./routes/health.ts";
 import { historyRoutes } from "./routes/history.ts";
 import { serveMetrics } from "./routes/metrics_route.ts";
 import { serveOpenApi } from "./routes/openapi.ts";
+import { serveOrders } from "./routes/orders.ts";
 import { sealingRoutes } from "./routes/sealing.ts";
 import { statusRoutes } from "./routes/status.ts";
 import { detailsRoutes } from "./routes/transaction_details.ts";
@@ -25,7 +26,8 @@ export interface RpcAppOptions {
   readonly modules: readonly HostedModule[];
   /** Requests under way at once, waits for finality included. */
   readonly requestsMax: number;
-  /** Z4: the server's connection limit, if the limit on open files lowers it. Event subscribers may use half of it. */
+  /** Z4: the server's connection limit, if the limit on open files lowers it. Event subscribers may use half of it, and order
+   *  links a quarter. */
   readonly connectionsMax?: number;
   /** Called for a bug of the node; the client sees only "internal". */
   readonly onError: (error: unknown) => void;
@@ -69,6 +71,7 @@ export function servedRoutes(options: Pick<RpcAppOptions, "core" | "modules" | "
     serveBeaten(core),
     serveMetrics(core, modules),
     serveEvents(core, modules, Math.min(FOLLOWERS_MAX, Math.floor(connectionsMax / 2))),
+    serveOrders(core, modules, connectionsMax),
     ...modules.flatMap((hosted) => hosted.node.routes?.(viewOf(hosted, core)) ?? []),
   ];
 }

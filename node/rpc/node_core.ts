@@ -25,6 +25,8 @@ import { type EpochsCore, type NodeEpochs, unlessFixed } from "../machine/epochs
 import type { MeterReadings } from "../machine/meters.ts";
 import { linkedKeysOf } from "../network/linked_validators.ts";
 import { currentValidators, peerOfValidator, unreachableValidators } from "../network/validator_links.ts";
+import { ORDER_LINK_LIMITS } from "../orders/limits.ts";
+import { OrderLinks } from "../orders/order_links.ts";
 import type { NodeCore, StoredBlock, TransactionStatus, UsageCore } from "./core.ts";
 import { accountResponseOf } from "./readers/account_response.ts";
 import type { RecentSummaries } from "./readers/block_summaries.ts";
@@ -65,6 +67,13 @@ interface NodeParts {
 }
 
 export function createNodeCore(parts: NodeParts): NodeCore {
+  const core = coreWithoutLinks(parts);
+  const orderLinks = parts.application.ledger && new OrderLinks(core, ORDER_LINK_LIMITS);
+  parts.tracker.listener = orderLinks;
+  return Object.assign(core, { orderLinks });
+}
+
+function coreWithoutLinks(parts: NodeParts): Omit<NodeCore, "orderLinks"> {
   const { identity, application, store, replica, network, ingress, tracker, sealed } = parts;
   return {
     chainId: identity.chainId,

@@ -105,12 +105,16 @@ t.test(
     t.notOk(fronts.seen.hasEnded, fronts.seen.log.slice(-2_000));
     const reached = {
       ...{ rpc: "HTTP 404", "event socket": "HTTP 101", tcp: "answered", ws: "HTTP 101", gateway: "HTTP 404", dashboard: "HTTP 404" },
+      ...{ "order link": "HTTP 101", "order link of the gateway": "HTTP 101", "order link of the dashboard": "HTTP 101" },
       ...{ control: "close", "encrypted tcp": "full node", "encrypted ws": "full node" },
     };
     for (const [name, what] of Object.entries(reached)) {
       t.ok(counts[name]?.[what], `${name}: some got as far as ${what}`);
       t.equal(counts[name]?.unreachable, undefined, `${name}: it listened all the time`);
     }
+    const metrics = await (await fetch(`http://127.0.0.1:${ports.rpc}/metrics`)).text();
+    t.match(metrics, /order_link_transactions_total\{outcome="refused"\} [1-9]/, "OL7: records of links reached the ingress");
+    t.match(metrics, /order_link_ends_total\{reason="malformed"\} [1-9]/);
     t.strictSame(faultsIn(validator.seen.log), []);
     t.equal(counts.rpc?.["HTTP 500"], undefined);
     t.equal((await get(ports.rpc, "/ready")).status, 200);

@@ -20,10 +20,11 @@ export interface RpcProxyOptions {
 /** Both methods resolve to false, with nothing sent to the client, if no validator accepts a connection. */
 export interface RpcProxy {
   forward(request: IncomingMessage, response: ServerResponse, path: string): Promise<boolean>;
-  /** Proxies an upgrade. `head` is the bytes already read after the request. The caller handles errors of `client`. */
+  /** Proxies an upgrade. `head` is the bytes already read after the request. The caller handles errors of `client`. `validator` is for
+   *  the dashboard's own page, which chooses its validator and needs no entry in that one's `rpc.origins`. */
   tunnel(
     request: IncomingMessage,
-    upgrade: { readonly client: Duplex; readonly head: Uint8Array; readonly path: string },
+    upgrade: { readonly client: Duplex; readonly head: Uint8Array; readonly path: string; readonly validator?: number | undefined },
   ): Promise<boolean>;
   /** Moves to a healthy validator if the current one is not, and ends the old one's streams so that their clients reconnect. */
   review(): void;
@@ -90,10 +91,12 @@ export function createRpcProxy({ validators, rpcOf, isHealthy = () => true, star
         upstream?.destroy();
       }
     },
-    async tunnel({ method, headers }, { client, head, path }) {
-      const upstream = await connectToLive();
+    async tunnel({ method, headers }, { client, head, path, validator }) {
+      const chosen = validator === undefined ? undefined : rpcOf(validator);
+      const upstream = await (validator === undefined ? connectToLive() : chosen === undefined ? undefined : connectTo(new URL(chosen)));
       if (upstream === undefined) return false;
-      const lines = Object.entries(headers).map(([name, value]) => `${name}: ${String(value)}\r\n`);
+      const passed = Object.entries(headers).filter(([name]) => validator === undefined || name !== "origin");
+      const lines = passed.map(([name, value]) => `${name}: ${String(value)}\r\n`);
       upstream.write(`${method} ${path} HTTP/1.1\r\n${lines.join("")}\r\n`, "latin1");
       upstream.write(head);
       pipeline(client, upstream, () => upstream.destroy());

@@ -138,10 +138,11 @@ async function upgrade(
 ): Promise<void> {
   const refuse = (status: string): void =>
     void client.end(`HTTP/1.1 ${status}\r\nconnection: close\r\ncontent-length: 0\r\n\r\n`, () => client.destroy());
-  const path = rpcPathOf(request);
-  if (!isOwnName(request)) refuse("403 Forbidden");
+  const [, chosen, path = rpcPathOf(request)] = /^\/nodes\/(\d{1,4})(\/v1\/orders(?:\?.*)?)$/.exec(request.url ?? "") ?? [];
+  const validator = chosen === undefined ? undefined : Number(chosen);
+  if (!isOwnName(request) || (validator !== undefined && !isOwnPage(request))) refuse("403 Forbidden");
   else if (path === undefined) refuse("404 Not Found");
-  else if (!(await proxy.tunnel(request, { client, head, path }))) refuse("503 Service Unavailable");
+  else if (!(await proxy.tunnel(request, { client, head, path, validator }))) refuse("503 Service Unavailable");
 }
 
 async function answer(request: IncomingMessage, response: ServerResponse, options: Serving): Promise<void> {

@@ -134,6 +134,7 @@ export const statusRoute = defineRoute({
       sharedChecks: t.optional(sharedChecks).describe("only on a node that shares signature checks"),
       markets: t.nullable(marketsPlan).describe("null: this node knows of no markets, now or later"),
       hasDynamicFees: t.optional(t.bool).describe("true: a fee follows from the prices and weights of /v1/fees; absent otherwise"),
+      hasOrderLinks: t.optional(t.bool).describe("true: the node serves /v1/orders; absent otherwise"),
       otherMarkets: t
         .list(t.object({ validator, markets: reportedMarkets }), LIST_MAX)
         .describe("connected validators that are configured with other markets"),

@@ -39,6 +39,7 @@ export const node: NodeModule<MarketsService> = {
     };
     gauge("markets_halted", "Markets that a failed check has made cancel-only, until the venue reopens them.", halted);
   },
+  orderEvents: (service) => service?.current?.byOwner,
   topics: {
     types: ["fill", "rested", "gone", "market", "depth"],
     filters: { market: parameter(marketParameter, { isOptional: true }) },

@@ -22,6 +22,7 @@ import { DepthLog } from "./depth_log.ts";
 import { MARKETS_FILE, MarketEvents } from "./event_store.ts";
 import { createMarketHistory, type MarketHistory } from "./market_history.ts";
 import { EVENTS_MAX, startOrderIndex } from "./order_index.ts";
+import { OwnerEvents } from "./owner_events.ts";
 import { createMarketRecorder } from "./recorder.ts";
 
 /** Some hundred full blocks, or a day of quiet ones. */
@@ -52,6 +53,7 @@ export interface CurrentMarkets extends ReceiptHistory {
   /** The time of that block. */
   readonly timeMs: number;
   readonly depth: DepthLog;
+  readonly byOwner: OwnerEvents;
   /** Undefined: no header has named a state with markets since the start. */
   readonly certified: (choice: FastChoice) => (CertifiedState & { readonly markets: FrozenMarkets }) | undefined;
 }
@@ -78,6 +80,7 @@ export function startMarkets(context: ServiceContext): MarketsService {
   const depth = new DepthLog(ledger, DEPTH_LIMITS);
   let isSettled = !context.keepsHistory;
   let kept: ReturnType<typeof openHistory>;
+  const byOwner = new OwnerEvents(() => kept?.recorder);
 
   function openIfDue(): typeof kept {
     if (isSettled) return kept;
@@ -94,6 +97,7 @@ export function startMarkets(context: ServiceContext): MarketsService {
       kept?.recorder.note(block, result, reader);
       if (reader === undefined) return;
       depth.note(block, reader);
+      if (result.events !== undefined) byOwner.note({ height: block.height, timeMs: block.timeMs, events: result.events.bytes }, reader);
       for (const halt of reader.halts()) log.warn({ height: block.height, ...halt }, "a check failed, so this market is halted");
     },
     beforeSnapshot: () => kept?.recorder.flush(),
@@ -116,7 +120,7 @@ export function startMarkets(context: ServiceContext): MarketsService {
     get current() {
       const reader = marketsOf(ledger);
       const certified = (choice: FastChoice) => withMarkets(context.certified(choice));
-      return reader && { reader, timeMs: ledger.query("timeMs"), depth, certified, history: openIfDue()?.history };
+      return reader && { reader, timeMs: ledger.query("timeMs"), depth, byOwner, certified, history: openIfDue()?.history };
     },
   };
 }

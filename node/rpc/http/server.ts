@@ -7,6 +7,7 @@ import { Hono } from "hono";
 import { cors } from "hono/cors";
 import { WebSocketServer } from "ws";
 import { GUARDED_OPTIONS, GuardedSocket } from "../../../p2p/transport/guarded_socket.ts";
+import { LINK_MESSAGE_BYTES_MAX, orderLinkRoute } from "../../../types/rpc/order_link.ts";
 import { CommandFailure, messageOf, systemCodeOf } from "../../command/failure.ts";
 import { limitConnections } from "./connections.ts";
 import { failureResponse, type RpcFailure } from "./errors.ts";
@@ -62,8 +63,23 @@ const STALLED_MS_MAX = 90_000;
 const PREFLIGHT_SECONDS = 600;
 /** The types of `ws` and of hono's adapter disagree about `send`. */
 type SocketServer = NonNullable<Parameters<typeof serve>[0]["websocket"]>["server"];
-/** Clients of our sockets only listen. */
+/** Followers of events only listen. */
 const SOCKET_MESSAGE_BYTES_MAX = 1_024;
+const SOCKET_OPTIONS = { ...GUARDED_OPTIONS, WebSocket: GuardedSocket, noServer: true } as const;
+
+/** hono takes one server of WebSockets, and a server has one bound on messages. So this one hands order links to a second (OL7). */
+class RpcSockets extends WebSocketServer {
+  readonly #links = new WebSocketServer({ ...SOCKET_OPTIONS, maxPayload: LINK_MESSAGE_BYTES_MAX });
+
+  constructor() {
+    super({ ...SOCKET_OPTIONS, maxPayload: SOCKET_MESSAGE_BYTES_MAX });
+  }
+
+  override handleUpgrade(...upgrade: Parameters<WebSocketServer["handleUpgrade"]>): void {
+    if (upgrade[0].url?.split("?")[0] === orderLinkRoute.path) this.#links.handleUpgrade(...upgrade);
+    else super.handleUpgrade(...upgrade);
+  }
+}
 
 export async function startRpcServer(options: RpcServerOptions): Promise<RpcServer> {
   const { host, port } = options;
@@ -72,12 +88,7 @@ export async function startRpcServer(options: RpcServerOptions): Promise<RpcServ
   /** Only browsers send `Origin`. Other requests skip the CORS layer, which would add a third to the cost of a read. */
   const answer = (request: Request, env: HttpBindings | Http2Bindings) =>
     env.incoming.headers.origin === undefined ? app.fetch(request, env) : front.fetch(request, env);
-  const sockets = new WebSocketServer({
-    ...GUARDED_OPTIONS,
-    WebSocket: GuardedSocket,
-    noServer: true,
-    maxPayload: SOCKET_MESSAGE_BYTES_MAX,
-  });
+  const sockets = new RpcSockets();
   const { server, taken } = await new Promise<{ server: Server; taken: number }>((resolve, reject) => {
     const starting = serve(
       { fetch: answer, hostname: host, port, serverOptions: SERVER_OPTIONS, websocket: { server: sockets as unknown as SocketServer } },
@@ -105,7 +116,9 @@ function admitOrigins(app: Hono, origins: readonly string[]): Hono {
   // Browsers do not apply CORS to WebSockets, so the server must check the origin itself.
   front.use(async ({ req }, next) => {
     const from = req.header("upgrade") === undefined ? undefined : req.header("origin");
-    if (from !== undefined && origin !== "*" && !origin.includes(from)) return failureResponse(foreignPage(from));
+    // OL1: the node's own dashboard may post transactions, and so it may open a link.
+    const isOwnLink = req.path === orderLinkRoute.path && URL.parse(from ?? "")?.host === req.header("host");
+    if (from !== undefined && origin !== "*" && !origin.includes(from) && !isOwnLink) return failureResponse(foreignPage(from));
     return next();
   });
   if (origins.length > 0)

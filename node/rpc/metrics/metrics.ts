@@ -31,10 +31,22 @@ export function createRegistry(core: NodeCore, modules: readonly HostedModule[])
   histogram("opening", "Time from finality to decryption of sealed transactions.", () => core.opening);
   addBidMetrics(kinds, core);
   addSharedCheckMetrics(kinds, core);
+  addOrderLinkMetrics(kinds, core);
   addStorageMetrics(kinds, core);
   addLedgerMetrics(kinds, core);
   collectDefaultMetrics({ register });
   return register;
+}
+
+function addOrderLinkMetrics({ gauge, counter }: MetricKinds, { orderLinks: links }: NodeCore): void {
+  if (links === undefined) return;
+  gauge("order_links", "Open order links.", () => links.count);
+  gauge("order_link_open_transactions", "Transactions of order links that have no outcome yet.", () => links.open.count);
+  gauge("order_link_unsent_bytes", "What order links have written and their clients have not taken yet.", () => links.unsentBytes);
+  const outcomes = (): Reading => Object.entries(links.open.outcomes).map(([outcome, count]) => [{ outcome }, count]);
+  counter("order_link_transactions", "Transactions of order links, by outcome: executed, refused or dropped.", outcomes, ["outcome"]);
+  const ends = (): Reading => [...links.ends].map(([reason, count]) => [{ reason }, count]);
+  counter("order_link_ends", "Order links that have ended, by reason: client, malformed, slow, silent or behind.", ends, ["reason"]);
 }
 
 function addBidMetrics({ counter, histogram }: MetricKinds, core: NodeCore): void {

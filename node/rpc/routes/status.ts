@@ -81,6 +81,7 @@ function statusOf(core: NodeCore, ofModules: Pick<Status, "markets" | "otherMark
     sealing: sealingStatusOf(core),
     builders: buildersStatusOf(core),
     sharedChecks: sharedChecksOf(core),
+    hasOrderLinks: core.orderLinks && true,
     ...ofModules,
     modules: core.declared?.active.map(({ api }) => api.name),
     memoryBytes: process.memoryUsage.rss(),

@@ -74,7 +74,7 @@ function refuseUnread(context: Context, core: NodeCore): Response | undefined {
 }
 
 /** The client's address and port; empty if the request did not come over a socket. */
-function connectionOf({ env }: Context): string {
+export function connectionOf({ env }: Context): string {
   const { incoming } = (env ?? {}) as Partial<HttpBindings>;
   return incoming === undefined ? "" : `${incoming.socket.remoteAddress} ${incoming.socket.remotePort}`;
 }

@@ -19,7 +19,7 @@ export const CHAPTERS: readonly Chapter[] = [
     title: "Build",
     pages: inFolder(
       "build",
-      "testnet client transfers events verify trading perpetuals options lending guards surveillance ccxt fix reconcile outside-books bundles namespaces blobs programs writing-programs private-transfers hidden channels rollups gateway modules applications http dashboard",
+      "testnet client transfers events verify trading perpetuals options lending guards surveillance ccxt fix reconcile outside-books bundles namespaces blobs programs writing-programs private-transfers hidden channels rollups gateway modules applications http order-links dashboard",
     ),
   },
   {

@@ -5,6 +5,7 @@ import { once } from "node:events";
 import type { AddressInfo } from "node:net";
 import process from "node:process";
 import { serve } from "@hono/node-server";
+import { WebSocketServer } from "ws";
 import { createGateway } from "../../../client/gateway.ts";
 import { openControl } from "../../../testnet/control/wire.ts";
 import { openDashboard } from "../../../testnet/dashboard/server.ts";
@@ -21,10 +22,12 @@ const token = crypto.randomUUID();
 
 /** Served in the way that docs/build/gateway.md names for each runtime. */
 async function serveGateway(): Promise<number> {
-  const { fetch } = createGateway({ nodes: [rpc], chainId });
+  const { fetch, passLink } = createGateway({ nodes: [rpc], chainId });
   const { Deno } = globalThis as unknown as { readonly Deno?: DenoServer };
   if (Deno !== undefined) return Deno.serve({ hostname: "127.0.0.1", port: 0, onListen: () => undefined }, fetch).addr.port;
   const server = serve({ fetch, hostname: "127.0.0.1", port: 0 });
+  const links = new WebSocketServer({ noServer: true, path: "/v1/orders", maxPayload: 2 ** 18 });
+  server.on("upgrade", (request, socket, head) => links.handleUpgrade(request, socket, head, (link) => passLink(link, request.url)));
   await once(server, "listening");
   return (server.address() as AddressInfo).port;
 }

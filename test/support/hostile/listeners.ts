@@ -2,7 +2,15 @@
 
 import { createPrng } from "../prng.ts";
 import { createSender, type Sender, type Target } from "./delivery.ts";
-import { controlRequests, eventSocketRequests, httpRequests, peerRequests, peerSocketRequests, type Requests } from "./requests.ts";
+import {
+  controlRequests,
+  eventSocketRequests,
+  httpRequests,
+  orderLinkRequests,
+  peerRequests,
+  peerSocketRequests,
+  type Requests,
+} from "./requests.ts";
 import { type Chain, chainAt, connectStranger, misbehave } from "./stranger.ts";
 
 /** Ports, but for `control`. What is left out gets nothing. */
@@ -47,6 +55,9 @@ export async function sendHostile(listeners: Listeners, amount: Amount): Promise
     ["gateway", at(gateway), httpRequests],
     ["dashboard", at(dashboard), httpRequests],
     ["control", control === undefined ? undefined : { path: control }, controlRequests],
+    ["order link", at(rpc), orderLinkRequests],
+    ["order link of the gateway", at(gateway), orderLinkRequests],
+    ["order link of the dashboard", at(dashboard), orderLinkRequests],
   ];
   const senders = new Map<string, Sender>();
   const seeds = createPrng(amount.seed);

@@ -2,6 +2,7 @@
  *  one connection. */
 
 import { concatBytes } from "../../../types/bytes.ts";
+import { LINK_MESSAGE_BYTES_MAX, transactionsMessageOf } from "../../../types/rpc/order_link.ts";
 import type { Prng } from "../prng.ts";
 import { ascii, mutate, pick } from "./delivery.ts";
 
@@ -112,6 +113,22 @@ function badFrame(prng: Prng): Uint8Array {
 
 export const eventSocketRequests: Requests = (prng) => {
   const parts = [upgradeTo("/v1/events?from=1"), badFrame(prng)];
+  return prng.below(4) === 0 ? [concatBytes(parts)] : parts;
+};
+
+/** Records that are nearly right, and then a bad frame. */
+export const orderLinkRequests: Requests = (prng) => {
+  const query = pick(prng, ["", "", "?acks=1", `?account=${HASH}&from=1`, "?from=*", `?account=${HASH}&from=*`, "?account=*"]);
+  const transaction = (): Uint8Array => Uint8Array.of(1 + prng.below(2), ...prng.bytes(pick(prng, [0, 3, 224, 224, 2_000])));
+  const records = (): Uint8Array =>
+    pick(prng, [
+      () => transactionsMessageOf(Array.from({ length: 1 + prng.below(40) }, transaction)),
+      () => transactionsMessageOf(Array.from({ length: pick(prng, [1_024, 1_025]) }, () => new Uint8Array(0))),
+      () => transactionsMessageOf([new Uint8Array(LINK_MESSAGE_BYTES_MAX - 4 + prng.below(2))]),
+      () => Uint8Array.of(prng.below(10), 0xff, 0xff, 0xff),
+    ])();
+  const messages = Array.from({ length: 1 + prng.below(4) }, () => frame(0x82, mutate(prng, records())));
+  const parts = [upgradeTo(`/v1/orders${query.replace("*", () => pick(prng, VALUES))}`), ...messages, badFrame(prng)];
   return prng.below(4) === 0 ? [concatBytes(parts)] : parts;
 };
 

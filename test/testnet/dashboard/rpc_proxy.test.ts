@@ -94,6 +94,20 @@ t.test("TN16: requests reach a validator as they are, however a script has joine
   t.match(await ask("/metricsx", { method: "POST" }), /^405 /);
 });
 
+t.test("OL13: an order link reaches the live validator, or the one that the dashboard's own page names", async (t) => {
+  const { port } = await startWorld(t);
+  async function echoAt(path: string, origin: string): Promise<string> {
+    const socket = new WebSocket(`ws://127.0.0.1:${port}${path}`, { origin });
+    await once(socket, "open");
+    return echoOf(socket).finally(() => socket.terminate());
+  }
+  const own = `http://127.0.0.1:${port}`;
+  t.equal(await echoAt("/v1/orders?acks=1", own), "a /v1/orders?acks=1 hello");
+  t.equal(await echoAt("/nodes/1/v1/orders?acks=1", own), "b /v1/orders?acks=1 hello");
+  await t.rejects(echoAt("/nodes/1/v1/orders", "https://venue.example"), /403/);
+  await t.rejects(echoAt("/nodes/2/v1/orders", own), /503/);
+});
+
 t.test("TN16: a request waits for the start, and goes to the validator that runs then", async (t) => {
   const started = Promise.withResolvers<void>();
   const { ask, rpcs, b } = await startWorld(t, started.promise);

@@ -1,0 +1,88 @@
+/** OL3, OL8: sends each link the events of its account's orders. Every link has its own position and pace, so nothing is queued and no
+ *  height is skipped. A new block is served at once. Longer work, such as catching up, gets a quarter of the main thread. */
+
+import { type AccountId, Height } from "../../types/ids.ts";
+import type { OrderEvents } from "../modules/interface.ts";
+import type { Link } from "./link.ts";
+import { writeEvent, writeHeight } from "./records.ts";
+
+export interface EventFeed {
+  readonly account: AccountId;
+  readonly from: Height;
+  /** Undefined: the node no longer has the events of that height. */
+  readonly eventsAt: (height: Height) => OrderEvents | undefined;
+}
+
+export interface EventFeeds {
+  add(link: Link, feed: EventFeed): void;
+  remove(link: Link): void;
+  /** The link has got all events up to this height. Undefined if it follows no account. */
+  completeHeightOf(link: Link): Height | undefined;
+  /** Writes what is due, unless the feeds rest. */
+  serve(): void;
+}
+
+interface Position extends EventFeed {
+  next: Height;
+  /** The events of that height that the link has got. */
+  sentCount: number;
+}
+
+const STEP_MS = 4;
+const REST_FACTOR = 3;
+/** Caps the rest, so that a step that the operating system interrupted does not delay all fills. */
+const REST_MS_MAX = 50;
+
+export function createEventFeeds(executedHeight: () => Height): EventFeeds {
+  /** The link that was served longest ago comes first. */
+  const positions = new Map<Link, Position>();
+  let isResting = false;
+
+  const isDue = (link: Link, { next }: Position): boolean => next <= executedHeight() && !link.hasBacklog && !link.isEnded;
+
+  /** Serves one height, or as much of it as the link takes. */
+  function serveHeight(link: Link, position: Position): void {
+    const block = position.eventsAt(position.next);
+    if (block === undefined) return link.end("behind");
+    const indices = block.indicesOf(position.account);
+    for (; position.sentCount < indices.length; position.sentCount++) {
+      if (!isDue(link, position)) return;
+      writeEvent(link, block, indices[position.sentCount] as number);
+    }
+    if (indices.length > 0) writeHeight(link, position.next);
+    position.next = Height.next(position.next);
+    position.sentCount = 0;
+  }
+
+  function serve(): void {
+    if (isResting || positions.size === 0) return;
+    const startMs = performance.now();
+    // A link that is still behind moves to the end, and is met again by this loop.
+    for (const [link, position] of positions) {
+      if (!isDue(link, position)) continue;
+      serveHeight(link, position);
+      if (positions.delete(link)) positions.set(link, position);
+      const workedMs = performance.now() - startMs;
+      if (workedMs >= STEP_MS) return rest(workedMs);
+    }
+  }
+
+  function rest(workedMs: number): void {
+    isResting = true;
+    const resume = (): void => {
+      isResting = false;
+      serve();
+    };
+    setTimeout(resume, Math.min(REST_MS_MAX, REST_FACTOR * workedMs));
+  }
+
+  return {
+    add: (link, feed) => void positions.set(link, { ...feed, next: feed.from, sentCount: 0 }),
+    remove: (link) => void positions.delete(link),
+    completeHeightOf(link) {
+      const position = positions.get(link);
+      return position && Height.previous(position.next);
+    },
+    serve,
+  };
+}

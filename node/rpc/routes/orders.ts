@@ -1,0 +1,51 @@
+/** `GET /v1/orders`: opens an order link (OL1). */
+
+import { type HttpBindings, upgradeWebSocket } from "@hono/node-server";
+import type { WebSocket } from "ws";
+import type { AccountId, Height } from "../../../types/ids.ts";
+import { orderLinkRoute } from "../../../types/rpc/order_link.ts";
+import type { HostedModule } from "../../modules/interface.ts";
+import type { LinkRequest } from "../../orders/order_links.ts";
+import type { NodeCore } from "../core.ts";
+import { badRequest, busy, failureResponse, notFound } from "../http/errors.ts";
+import { type ServedRoute, serve } from "../http/serve.ts";
+import { connectionOf } from "./transactions.ts";
+
+const NO_UPGRADE = badRequest(
+  'an order link is a WebSocket, and needs the headers "Connection: Upgrade" and "Upgrade: websocket"',
+  "if a proxy stands in front of the node, let it pass on both; or use POST /v1/transactions",
+);
+const NO_LEDGER = notFound("order links need a chain with a ledger", "use POST /v1/transactions");
+const NO_ACCOUNT = badRequest("from needs an account", "name the account whose events you want, or leave out from");
+
+/** Z4: links may use a quarter of `connectionsMax`. */
+export function serveOrders(core: NodeCore, modules: readonly HostedModule[], connectionsMax: number): ServedRoute {
+  return serve(orderLinkRoute, async ({ account, from, acks }, context, next) => {
+    const links = core.orderLinks;
+    if (links === undefined) return failureResponse(NO_LEDGER);
+    if (account === undefined && from !== undefined) return failureResponse(NO_ACCOUNT);
+    const feed = account && feedOf(modules, { account, from });
+    if (feed instanceof Response) return feed;
+    const linksMax = Math.min(links.limits.linksMax, Math.floor(connectionsMax / 4));
+    if (links.count >= linksMax) return failureResponse(busy(`${linksMax} order links are open already`));
+    // Only a request that the server did not take for an upgrade has a response object.
+    const isPlain = (context.env as Partial<HttpBindings> | undefined)?.outgoing !== undefined;
+    if (isPlain || context.req.header("upgrade")?.toLowerCase() !== "websocket") return failureResponse(NO_UPGRADE);
+    const request = { connection: connectionOf(context), wantsAcks: acks === 1, feed };
+    return (await upgradeWebSocket(() => ({ onOpen: (_, { raw }) => links.add(raw as WebSocket, request) }))(context, next)) as Response;
+  });
+}
+
+function feedOf(
+  modules: readonly HostedModule[],
+  { account, from }: { readonly account: AccountId; readonly from: Height | undefined },
+): LinkRequest["feed"] | Response {
+  const hosted = modules.find(({ node }) => node.orderEvents !== undefined);
+  const source = hosted?.node.orderEvents?.(hosted.service);
+  if (source === undefined) return failureResponse(notFound("this chain has no markets", "leave out account"));
+  if (from !== undefined && from < source.first)
+    return failureResponse(
+      notFound(`this node has the events of orders from height ${source.first} on`, "begin there, or ask another node"),
+    );
+  return { account, from, eventsAt: (height) => source.at(height) };
+}
