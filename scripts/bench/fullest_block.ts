@@ -15,6 +15,8 @@ export interface Timed {
   readonly ms: number;
   /** Without the threads on which the runtime collects garbage and compiles. */
   readonly threadMs: number;
+  /** Of 2,000 signature checks just before the block. They count as 128 ms, and take longer on a slow or busy machine. */
+  readonly calibrationMs: number;
   /** GW13: the block's counted work, in thousands. */
   readonly counted: number;
   /** GW15: the transactions that it had no work for. */
@@ -54,6 +56,7 @@ export function timeBlock(world: MarginWorld, plans: readonly Plan[], { suite, a
     if (!signatures.has(bytes.length)) signatures.set(bytes.length, signEd25519(SEED, new Uint8Array(bytes.length)));
   const [publicKey, zeros] = [ed25519PublicKeyOf(SEED), new Uint8Array(2 ** 17)];
   const decrypt = suite && decrypterOf(suite);
+  const calibrationMs = calibrate(publicKey);
   const [start, threadStart] = [process.cpuUsage(), process.threadCpuUsage()];
   for (const { bytes, sealed } of transactions) {
     if (sealed === undefined) world.ledger.parse(bytes);
@@ -71,9 +74,18 @@ export function timeBlock(world: MarginWorld, plans: readonly Plan[], { suite, a
   return {
     ms,
     threadMs,
+    calibrationMs,
     counted: Math.round(world.ledger.query("work").total / 1_000),
     blockFull: codes.filter((code) => code === TRANSACTION_CODES.blockFull).length,
   };
+}
+
+function calibrate(publicKey: Uint8Array): number {
+  const message = new Uint8Array(128);
+  const signature = signEd25519(SEED, message);
+  const start = process.threadCpuUsage();
+  for (let count = 0; count < 2_000; count++) verifyEd25519(publicKey, message, signature);
+  return msOf(process.threadCpuUsage(start));
 }
 
 const msOf = ({ user, system }: NodeJS.CpuUsage): number => Math.round((user + system) / 1_000);
