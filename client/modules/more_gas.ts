@@ -22,6 +22,8 @@ interface Sending {
   send(slots: readonly Operation[]): Promise<OperationResult>;
   /** Proves the result of what `send` has sent last. */
   prove(): Promise<OperationResult>;
+  /** Of what `send` has sent last. */
+  wasSealed(): boolean;
 }
 
 export async function sendWithGas(sending: Sending): Promise<OperationResult> {
@@ -51,6 +53,8 @@ export async function sendWithGas(sending: Sending): Promise<OperationResult> {
 async function sendUntilRun(sending: Sending, slots: readonly Operation[]): Promise<OperationResult> {
   let sent = await sending.send(slots);
   for (let blocks = 1; blocks < FULL_BLOCKS_MAX && sending.options.nonce === undefined && wasBlockFull(sent); blocks++) {
+    // Its content is public now, so others could trade ahead of it.
+    if (sending.wasSealed()) break;
     // A node that only claims it could have the operations run twice.
     const result: OperationResult = sent.proven !== "none" ? sent : await sending.prove();
     if (!wasBlockFull(result) || result.proven !== "result") return result;

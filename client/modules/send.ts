@@ -1,6 +1,7 @@
 /** Sends one transaction: drafts it with one node, signs it, follows it on any node, and proves its result. */
 
 import { hashTransaction } from "../../crypto/hashes.ts";
+import { TRANSACTION_KINDS } from "../../types/application.ts";
 import { assert } from "../../types/assert.ts";
 import { SEALING_SUITES } from "../../types/sealing/sealing.ts";
 import type { Operation } from "../../types/transactions/transaction.ts";
@@ -107,7 +108,8 @@ export function createTransactions(session: Session): Transactions {
       return submit(await draftAwake({ session, senders, encoded, options }, wake), encoded, options);
     }
     const how = { parts: rest.parts, codes: given.codes, signal: given.signal, wasSent: true };
-    return sendWithGas({ session, slots, options, send, prove: () => awaitResult(session, last as PreparedTransaction, how) });
+    const wasSealed = (): boolean => last?.bytes[0] !== TRANSACTION_KINDS.open;
+    return sendWithGas({ session, slots, options, send, wasSealed, prove: () => awaitResult(session, last as PreparedTransaction, how) });
   }
 
   function noteFollowed(how: Sent, { onFollowed }: Pick<TransactionOptions, "onFollowed">): Following["onFollowed"] {

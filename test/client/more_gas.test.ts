@@ -78,12 +78,14 @@ t.test("GW18: what a block had no work for is sent again, but only with a proof 
     ["proven afterwards", [full("none"), done], full(), {}, [true, 2]],
     ["the node has lied", [full("none"), done], done, {}, [true, 1]],
     ["only inclusion is proven", [full("inclusion"), done], undefined, {}, [false, 1]],
+    ["a sealed content is public now", [full(), done], undefined, { sealed: true }, [false, 1]],
     ["all blocks are full", new Array(9).fill(full()), undefined, {}, [false, 8]],
   ];
   for (const [what, results, proven, options, wanted] of cases) {
     let sent = 0;
     const send = async () => results[sent++];
-    const result = await sendWithGas({ session: { options: {} }, slots: payments(2), options, send, prove: async () => proven });
+    const [prove, wasSealed] = [async () => proven, () => options.sealed === true];
+    const result = await sendWithGas({ session: { options: {} }, slots: payments(2), options, send, prove, wasSealed });
     t.same([result.ok, sent], wanted, what);
   }
 });
