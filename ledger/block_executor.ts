@@ -46,7 +46,7 @@ import { Upgrades } from "./upgrades/upgrades.ts";
 import { BlockProofs, type ListedJob } from "./work/block_proofs.ts";
 import { type BlockWork, fixedWorkOf, NO_WORK } from "./work/block_work.ts";
 import { nextLeaderWork } from "./work/leader_work.ts";
-import { tailWorkOf } from "./work/tail_work.ts";
+import { tailOf } from "./work/tail_work.ts";
 
 const NO_BYTES = new Uint8Array(0);
 
@@ -127,7 +127,8 @@ export class BlockExecutor {
     this.dispatch.reader.loadNone();
     runtime.runHooks("beforeTransactions");
     if (built !== undefined && fees !== undefined) executor.setRecipient(fees.beginBuilt(built, block));
-    const tailWork = work.isOn ? Math.max(0, tailWorkOf(block, executor.meter.weights) - listedWork) : 0;
+    const tail = work.isOn ? tailOf(block, executor.meter.weights) : undefined;
+    const tailWork = Math.max(0, (tail?.work ?? 0) - listedWork);
     work.beginLane({ sealedCount: block.opened.length, tailWork });
     const lane = this.#executeLane(block, used);
     work.beginBundle();
@@ -136,16 +137,16 @@ export class BlockExecutor {
     const bundle = block.bundle && this.#groups.runBundle(block.bundle);
     const bundleWork = work.spent - beforeBundle;
     work.beginTail(tailWork);
-    const outcomes = this.#executeTail(block.transactions, lane, used, listed);
+    const outcomes = this.#executeTail(block.transactions, lane, used, { listed, gas: tail?.gas });
     runtime.proofs.endBlock();
-    if (work.isOn) work.endTransactions();
+    const unused = work.isOn ? work.endTransactions() : 0;
     const paid = built && fees?.endBuilt();
     for (const module of hooks) module.endBlock?.(block);
     runtime.runHooks("endBlock");
     runtime.runHooks("afterBlock");
     this.work = { transactions: used, bundle: bundleWork, hooks: this.#hookWork(), total: work.isOn ? work.budget.used : 0 };
     work.budget.close();
-    if (work.isOn) this.#adviseLeaders(outcomes, { laneLength: lane.length, offered: openFixed + tailWork });
+    if (work.isOn) this.#adviseLeaders(outcomes, { laneLength: lane.length, offered: openFixed + tailWork, unused });
     executor.meter.endBlock();
     const declared = runtime.finishBlock();
     applyFailures(outcomes, this.dispatch.routing.router?.failures() ?? []);
@@ -189,11 +190,14 @@ export class BlockExecutor {
   }
 
   /** GW17. */
-  #adviseLeaders(outcomes: readonly Outcome[], { laneLength, offered }: Readonly<Record<"laneLength" | "offered", number>>): void {
+  #adviseLeaders(
+    outcomes: readonly Outcome[],
+    { laneLength, ...sums }: Readonly<Record<"laneLength" | "offered" | "unused", number>>,
+  ): void {
     let left = 0;
     for (let position = laneLength; position < outcomes.length; position++) if (outcomes[position] === NOT_RUN.blockFull) left++;
     const shareRun = left === 0 ? 1 : 1 - left / (outcomes.length - laneLength);
-    this.#leaderWork = nextLeaderWork(this.#leaderWork, { hasWaiting: this.runtime.frame.work.budget.hasWaiting, shareRun, offered });
+    this.#leaderWork = nextLeaderWork(this.#leaderWork, { hasWaiting: this.runtime.frame.work.budget.hasWaiting, shareRun, ...sums });
   }
 
   /** L28: starts the modules whose first height this is. */
@@ -248,7 +252,7 @@ export class BlockExecutor {
     transactions: ExecutableTransactions,
     lane: readonly Outcome[],
     used: Float64Array,
-    listed: readonly ListedJob[],
+    { listed, gas }: { readonly listed: readonly ListedJob[]; readonly gas: Uint32Array | undefined },
   ): Outcome[] {
     const { work } = this.runtime.frame;
     const executor = this.transactions;
@@ -263,7 +267,7 @@ export class BlockExecutor {
         outcomes.push(this.#executeListed(transactions, listed[next++] as ListedJob));
       else if (transactions.locate?.(position, span) === true && span.bytes[span.start] === TRANSACTION_KINDS.open) {
         hashes ??= hashesOf(transactions);
-        outcomes.push(executor.executeOpen(span, hashes, position));
+        outcomes.push(executor.executeOpen(span, hashes, position, gas?.[position]));
       } else outcomes.push(executor.outcomeOf(transactions.at(position) as ParsedTransaction));
       used[position] = work.spent - before;
     }

@@ -24,6 +24,8 @@ export interface RemoteAccess {
   gasOf(slots: Uint8Array): number;
   /** Of one unit in this block. */
   gasPrice(): bigint;
+  /** GW15: the gas of calls that this block still has work for, with `countGas` for it. */
+  gasLeft(): number;
   /** FE2: counts gas as used by this block. No rollback takes that back. */
   countGas(gas: number): void;
   /** MK31: asks the leaders for a header that names the state after this block. */

@@ -44,6 +44,7 @@ export function remoteAccessOf(id: number, parts: RemoteParts): RemoteAccess {
     transaction: () => (runtime.isInCall ? undefined : runtime.frame.transaction) ?? ZERO_HASH,
     gasOf: (slots) => gasOfSlots(slots, 0, slots.length, executor().meter.weights),
     gasPrice: () => BigInt(executor().meter.gasPrice),
+    gasLeft: () => runtime.frame.work.callGasLeft,
     countGas(gas) {
       executor().meter.countGas(gas);
       runtime.frame.work.countBurnt(gas);

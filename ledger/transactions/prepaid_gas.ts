@@ -35,6 +35,8 @@ export function createPrepayment({ state, runtime, reader, meter }: Parts, feeAs
   const cost = new Uint32Array(AMOUNT_WORDS);
 
   function declaredGas(): number | undefined {
+    // The reader then still has the slots of whatever this node loaded last.
+    if (!reader.hasSlots) return 0;
     let gas = 0;
     for (let at = 0; at < reader.operationCount * OPERATION_BYTES; at += OPERATION_BYTES) {
       if (slots[at + SLOT.kind] !== LONG_KINDS.head) continue;

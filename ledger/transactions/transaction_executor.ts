@@ -30,7 +30,6 @@ import type { WorkMeter } from "../work/work_meter.ts";
 import { NONCE_CODES, NOT_RUN } from "./not_run.ts";
 import { allOk, OperationExecutor } from "./operation_executor.ts";
 import { createPrepayment, type Prepayment } from "./prepaid_gas.ts";
-import { returnSealedFee } from "./sealed_refund.ts";
 import { OPERATIONS_AT, operationCountOf, PAYLOAD } from "./transaction_bytes.ts";
 import { gasOf } from "./transaction_cost.ts";
 import type { FeeEnvelope, TransactionReader } from "./transaction_reader.ts";
@@ -177,14 +176,14 @@ export class TransactionExecutor {
     return outcome;
   }
 
-  /** SP7: executes an open transaction where it lies. Its hash stands at `position` of `hashes`. */
-  executeOpen(span: Span, hashes: HashColumn, position: number): Outcome {
+  /** SP7: executes an open transaction where it lies. Its hash stands at `position` of `hashes`. `gas` is given if it is known. */
+  executeOpen(span: Span, hashes: HashColumn, position: number, gas?: number): Outcome {
     this.#reader.loadOpen(span, hashes, position);
-    return this.#executeLoaded();
+    return this.#executeLoaded(gas);
   }
 
-  #executeLoaded(): Outcome {
-    this.#gas = this.meter.gasOfLoaded();
+  #executeLoaded(gas = this.meter.gasOfLoaded()): Outcome {
+    this.#gas = gas;
     if (this.#reader.nonce >= FREE_NONCE_MIN && this.#isFree(this.#context.height)) return this.#executeFree();
     const { tenancy } = this.#long.runtime;
     const isRevival = tenancy?.isOwnRevival(this.#reader) === true;
@@ -279,9 +278,7 @@ export class TransactionExecutor {
     if (content !== "ok") return NOT_RUN[content];
     if (!isGasPaid) return NOT_RUN.gasLimitExceeded;
     if (!this.#isSenderOpen()) return NOT_RUN.senderClosed;
-    if (this.#admit(false)) return this.#runOperations();
-    returnSealedFee(this.#state, this.#reader, this.#parameters.feeAsset);
-    return NOT_RUN.blockFull;
+    return this.#admit(false) ? this.#runOperations() : NOT_RUN.blockFull;
   }
 
   #admit(isRepeat: boolean): boolean {

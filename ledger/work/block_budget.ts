@@ -31,12 +31,16 @@ export class BlockBudget {
   take(module: number, work: number): boolean {
     if (work === 0) return true;
     this.#first ||= module;
-    if (work > this.left && !(this.#isLight && module === this.#first)) {
-      this.hasWaiting = true;
-      return false;
-    }
+    if (!(this.#isLight && module === this.#first)) return this.takeIfFits(work);
     this.used += work;
     return true;
+  }
+
+  takeIfFits(work: number): boolean {
+    const fits = work <= this.left;
+    if (fits) this.used += work;
+    else this.hasWaiting = true;
+    return fits;
   }
 
   /** What the transactions may do beside their fixed work. */

@@ -7,6 +7,8 @@ export interface BlockShare {
   readonly left: number;
   /** GW14: call it in a hook, before a pass that cannot be split. Returns false, and counts nothing, if the pass has to wait. */
   take(work: number): boolean;
+  /** The same for a pass that the module makes progress without. No block lets it overdraw. */
+  takeIfFits(work: number): boolean;
   /** Counts work that cannot wait. In a transaction it leaves less for the later ones. */
   count(work: number): void;
   /** Returns what was taken or counted beforehand and not used. */
@@ -14,7 +16,13 @@ export interface BlockShare {
 }
 
 /** For a model, and for code that runs without a ledger. */
-export const UNBOUNDED_BLOCK: BlockShare = { left: Number.POSITIVE_INFINITY, take: () => true, count() {}, release() {} };
+export const UNBOUNDED_BLOCK: BlockShare = {
+  left: Number.POSITIVE_INFINITY,
+  take: () => true,
+  takeIfFits: () => true,
+  count() {},
+  release() {},
+};
 
 /** A unit of work is about 1 µs. Before revision 1, charges have no effect and every step may start. */
 export interface Work {

@@ -10,10 +10,12 @@ export interface LastBlock {
   readonly shareRun: number;
   /** The signatures, slots and allowances of all its open transactions. */
   readonly offered: number;
+  /** The work that its transactions have left. */
+  readonly unused: number;
 }
 
-export function nextLeaderWork(before: number, { hasWaiting, shareRun, offered }: LastBlock): number {
+export function nextLeaderWork(before: number, { hasWaiting, shareRun, offered, unused }: LastBlock): number {
   if (hasWaiting) return TRANSACTIONS_WORK_MIN;
-  const next = shareRun < 1 ? shareRun * offered : 1.25 * before;
+  const next = shareRun < 1 ? shareRun * offered + unused : 1.25 * before;
   return Math.floor(Math.min(BLOCK_WORK_MAX, Math.max(TRANSACTIONS_WORK_MIN, next)));
 }

@@ -61,6 +61,7 @@ function blockShareOf({ id }: ModuleApi, meter: WorkMeter): BlockShare {
       return budget.left;
     },
     take: (work) => budget.take(id, wholeOf(work)),
+    takeIfFits: (work) => budget.takeIfFits(wholeOf(work)),
     count: (work) => meter.countForBlock(wholeOf(work)),
     release: (work) => meter.countForBlock(-wholeOf(work)),
   };

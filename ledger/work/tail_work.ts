@@ -7,13 +7,25 @@ import type { Span } from "../../types/transactions/plain.ts";
 import { OPERATIONS_AT } from "../transactions/transaction_bytes.ts";
 import { gasOf } from "../transactions/transaction_cost.ts";
 
-/** The sum of the allowances of all that follows the sealed lane. SP7: a row does not become an object. */
-export function tailWorkOf({ transactions, opened }: Pick<ExecutableBlock, "transactions" | "opened">, weights: Weights): number {
+export interface Tail {
+  /** The sum of the allowances of all that follows the sealed lane. */
+  readonly work: number;
+  /** By position in the block, so that execution need not read the slots for it again. */
+  readonly gas: Uint32Array;
+}
+
+/** SP7: a row does not become an object. */
+export function tailOf({ transactions, opened }: Pick<ExecutableBlock, "transactions" | "opened">, weights: Weights): Tail {
   const span: Span = { bytes: new Uint8Array(0), start: 0, end: 0 };
-  let gas = 0;
+  const gas = new Uint32Array(transactions.length);
+  let work = 0;
   for (let position = opened.length; position < transactions.length; position++) {
-    if (transactions.locate?.(position, span) === true) gas += gasOfSlots(span.bytes, span.start + OPERATIONS_AT, span.end, weights);
-    else gas += gasOf(transactions.at(position) as ParsedTransaction, weights);
+    const own =
+      transactions.locate?.(position, span) === true
+        ? gasOfSlots(span.bytes, span.start + OPERATIONS_AT, span.end, weights)
+        : gasOf(transactions.at(position) as ParsedTransaction, weights);
+    gas[position] = own;
+    work += WORK_PER_GAS * own + WORK_BASE;
   }
-  return WORK_PER_GAS * gas + WORK_BASE * (transactions.length - opened.length);
+  return { work, gas };
 }

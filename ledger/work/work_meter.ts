@@ -3,7 +3,7 @@
 
 import {
   BLOCK_WORK_MAX,
-  FREE_FUEL_GAS_MAX,
+  FREE_FUELLED_WORK_MAX,
   FUEL_GAS_WORK,
   LANE_WORK_MIN,
   MOVEMENT_WORK,
@@ -44,6 +44,7 @@ export class WorkMeter {
   #blockLeft = BLOCK_WORK_MAX;
   /** `#blockLeft` before timers and transactions ran. */
   #blockStart = BLOCK_WORK_MAX;
+  #fixed = 0;
   /** The part of `#blockLeft` that is reserved for later transactions, and the most that the next one gets of it. */
   #kept = 0;
   #keptEach = 0;
@@ -63,14 +64,20 @@ export class WorkMeter {
 
   /** GW13: call it before the hooks. */
   beginBlock(parts: Parameters<BlockBudget["open"]>[0]): void {
-    this.#hasTransactionsBegun = false;
     this.budget.open(parts);
+    // The operations that hooks run must not see what a dry run has left.
+    this.beginTransactions(parts.fixed);
+    this.#hasTransactionsBegun = false;
   }
 
   /** Call before the first transaction of a block or a dry run. `fixed` is the work that its transactions cause whether they run or not. */
   beginTransactions(fixed: number): void {
     this.spent = 0;
+    this.#start = 0;
+    this.#least = 0;
+    this.#prepaid = 0;
     this.#hasTransactionsBegun = true;
+    this.#fixed = fixed;
     this.#blockStart = this.budget.forTransactions(fixed);
     this.#blockLeft = this.#blockStart;
     this.#kept = 0;
@@ -79,6 +86,10 @@ export class WorkMeter {
 
   /** GW10: `tailWork` is the sum of the open transactions' allowances. */
   beginLane({ sealedCount, tailWork }: Readonly<Record<"sealedCount" | "tailWork", number>>): void {
+    // GW13: the hooks that run after `beginTransactions`, such as timers, leave less too.
+    const taken = Math.max(0, this.#blockStart - this.budget.forTransactions(this.#fixed));
+    this.#blockStart -= taken;
+    this.#blockLeft -= taken;
     const forTail = Math.max(0, Math.floor(this.#blockLeft / 2), Math.min(tailWork, this.#blockStart - LANE_WORK_MIN));
     this.#kept = forTail + SEALED_WORK_RESERVED * sealedCount;
     this.#keptEach = SEALED_WORK_RESERVED;
@@ -93,10 +104,11 @@ export class WorkMeter {
     this.#keptEach = UNLIMITED;
   }
 
-  /** GW13: after the last transaction of a block. */
-  endTransactions(): void {
+  /** GW13: after the last transaction of a block. Returns the work that they have left. */
+  endTransactions(): number {
     this.#hasTransactionsBegun = false;
     this.budget.beginClosing(this.#blockStart - this.#blockLeft);
+    return Math.max(0, this.#blockLeft);
   }
 
   /** GW15: whether the block has work for a transaction with this gas and prepaid gas. If so, `begin` must follow. */
@@ -104,7 +116,8 @@ export class WorkMeter {
     if (!this.isOn || this.#isCharged) return true;
     const allowance = WORK_PER_GAS * gas + WORK_BASE;
     const reserved = this.#reservedOf(allowance, isRepeat);
-    const needed = fuel === 0 || fuel > FREE_FUEL_GAS_MAX ? allowance : allowance + FEE_WORK_MAX + FUEL_GAS_WORK * fuel;
+    const fuelled = fuel === 0 ? allowance : allowance + FEE_WORK_MAX + FUEL_GAS_WORK * fuel;
+    const needed = fuelled > FREE_FUELLED_WORK_MAX ? allowance : fuelled;
     this.#isAdmitted = this.#blockLeft >= -OVERDRAFT_MAX && needed <= reserved + Math.max(0, this.#blockLeft - this.#kept);
     if (!this.#isAdmitted) this.#kept -= reserved;
     return this.#isAdmitted;
@@ -205,6 +218,11 @@ export class WorkMeter {
     this.#blockLeft = Math.min(left, this.#blockLeft);
     this.#kept = Math.min(kept, this.#kept);
     return result;
+  }
+
+  /** GW15: the gas of calls that the running transaction can burn and run without running out of the block's work. */
+  get callGasLeft(): number {
+    return this.isLimited ? Math.floor(Math.max(0, this.#blockEnd - this.#limit) / (WORK_PER_GAS + FUEL_GAS_WORK)) : UNLIMITED;
   }
 
   /** GW15: runs a transaction that the block has no work for. */

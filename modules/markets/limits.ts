@@ -43,6 +43,8 @@ export interface MarketLimits {
   readonly endsMax: number;
   /** X132: the work of a block for which clearings charge their orders nothing. */
   readonly freeOrderWorkMax: number;
+  /** X144: what the orders of large accounts may weigh beyond 1 each in the search for one auction's price. */
+  readonly auctionWeightMax: number;
   /** X134: from this number of holdings on, a new one costs a fee. */
   readonly freeHoldingsMax: number;
 }
@@ -70,6 +72,7 @@ export const MARKET_LIMITS: MarketLimits = {
   middleLevelsMax: 64,
   endsMax: 8_192,
   freeOrderWorkMax: 2 ** 18,
+  auctionWeightMax: 2 ** 18,
   freeHoldingsMax: 2 ** 20,
 };
 
@@ -98,6 +101,8 @@ export const WEIGHT_WORK = 10;
 export const LOOK_WORK = 1 / 32;
 /** X141: of one order in the search for an auction's price. */
 export const AUCTION_ORDER_WORK = { spot: 0.5, contract: 0.75 } as const;
+/** X144: the largest weight of an account, whose 64 positions include series. */
+export const ACCOUNT_WEIGHT_MAX = 17;
 /** X142: what a shard may spend of the work of an operation's slot on ending orders. */
 export const ENTRY_WORK = 4;
 

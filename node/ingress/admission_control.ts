@@ -118,11 +118,9 @@ const UNREAD_WORK = 64;
 const RETRY_MS_MIN = 10;
 const RETRY_MS_MAX = 1_000;
 
-/** L4, L14, GW15: the codes of an envelope that did not pass, or did not pay. */
+/** L4, L14: the codes of an envelope that did not pass. */
 const isUnpaidCode = (code: number): boolean =>
-  (code >= TRANSACTION_CODES.wrongChain && code <= TRANSACTION_CODES.feeOverflow) ||
-  code === TRANSACTION_CODES.senderClosed ||
-  code === TRANSACTION_CODES.blockFull;
+  (code >= TRANSACTION_CODES.wrongChain && code <= TRANSACTION_CODES.feeOverflow) || code === TRANSACTION_CODES.senderClosed;
 
 function workRateOf(options: AdmissionControlOptions): WorkRate {
   const { rateWindowMs: windowMs, workPerSecondMin: perSecondMin, blocksAveraged } = options.limits;

@@ -162,10 +162,11 @@ function crash(setting: Setting, { hasWhale }: { readonly hasWhale: boolean }): 
     world,
     traders.map((name, at) => positionsOf(name, at % 2 === 0 && !hasWhale ? "buy" : "sell")),
   );
-  const bid = fillAuction(world, setting.count);
+  world.must(fillAuction(world, setting.count));
+  if (hasWhale) reportFillings(setting, world, "an auction");
   world.report({ [BTC]: 7_900 });
   world.prices[BTC] = 7_000;
-  const plans = [bid, ...world.reports(), ...payments(["dave"]).slice(0, OPEN_MAX - 64)];
+  const plans = [...world.reports(), ...payments(["dave"]).slice(0, OPEN_MAX - 64)];
   setting.report("a fall by a fifth and an auction, all signatures", timeBlock(world, plans, { afterMs: 1_000 }));
   reportFillings(setting, world, hasWhale ? "deleveraging and an auction" : "bankruptcies and an auction");
 }
@@ -189,7 +190,7 @@ function portfolios(setting: Setting): void {
   const trades = subaccounts.slice(0, 40).flatMap(tradeOf).map(withGas);
   setting.report("new marks and their orders", timeBlock(world, trades, { afterMs: 1_000 }));
   reportFillings(setting, world, "new marks");
-  const sellers = subaccounts.slice(0, 10);
+  const sellers = subaccounts.slice(0, 100);
   for (const subaccount of sellers) {
     const sales = range(SLOTS).map(() => order("sell", 20, START_PRICE, { subaccount, mode: "postOnly" }));
     execute(world, [["bob", ...sales]]);

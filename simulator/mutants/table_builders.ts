@@ -144,9 +144,9 @@ export const BUILDER_MUTANTS: readonly Mutant[] = [
     rule: "L21",
     class: "builders",
     file: "ledger/block_executor.ts",
-    find: "    const bundle = block.bundle && this.#groups.runBundle(block.bundle);\n    const bundleWork = work.spent - beforeBundle;\n    work.beginTail(tailWork);\n    const outcomes = this.#executeTail(block.transactions, lane, used, listed);\n",
+    find: "    const bundle = block.bundle && this.#groups.runBundle(block.bundle);\n    const bundleWork = work.spent - beforeBundle;\n    work.beginTail(tailWork);\n    const outcomes = this.#executeTail(block.transactions, lane, used, { listed, gas: tail?.gas });\n",
     replace:
-      "    work.beginTail(tailWork);\n    const outcomes = this.#executeTail(block.transactions, lane, used, listed);\n    const bundle = block.bundle && this.#groups.runBundle(block.bundle);\n    const bundleWork = work.spent - beforeBundle;\n",
+      "    work.beginTail(tailWork);\n    const outcomes = this.#executeTail(block.transactions, lane, used, { listed, gas: tail?.gas });\n    const bundle = block.bundle && this.#groups.runBundle(block.bundle);\n    const bundleWork = work.spent - beforeBundle;\n",
     what: "The bundle runs behind the tail.",
     needs: "A block with a bundle and a tail.",
     scenario: "builders_broken_bundles",

@@ -33,8 +33,8 @@ export const BLOCK_WORK_BOUND = 2_000_000;
 /** GW13: what the passes and hooks before them leave to the transactions, and to matching and the hooks after them. */
 export const TRANSACTIONS_WORK_MIN = 2 ** 16;
 export const CLOSING_WORK_MIN = 2 ** 17;
-/** GW15: a transaction that prepays more gas pays its fee even if the block has no work for it. */
-export const FREE_FUEL_GAS_MAX = 2 ** 17;
+/** GW15: a transaction with fuel that needs more work in all pays its fee even if the block has no work for that fuel. */
+export const FREE_FUELLED_WORK_MAX = 2 ** 18;
 /** GW10: the most work of all transactions of a block, and of the hooks of all built-in modules. */
 export const BLOCK_WORK_MAX = 2 ** 20 + 2 ** 18;
 export const BLOCK_HOOK_WORK_MAX = 2 ** 19;

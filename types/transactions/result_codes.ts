@@ -114,7 +114,10 @@ export const TRANSACTION_CODE_DESCRIPTIONS: Readonly<Record<TransactionCodeName,
     "The fee is paid; an earlier transaction of the sealed lane closed the sender's account.",
     "Have the account opened again, and seal again.",
   ),
-  blockFull: describe("Its block had no work left. Nothing ran and no fee is paid; the nonce is used.", "Sign again with a new nonce."),
+  blockFull: describe(
+    "Its block had no work left. Nothing ran, and the nonce is used. Only a sealed transaction pays its fee.",
+    "Sign again with a new nonce.",
+  ),
 };
 
 export const OPERATION_CODE_DESCRIPTIONS: Readonly<Record<OperationCodeName, CodeDescription>> = {

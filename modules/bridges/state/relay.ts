@@ -128,9 +128,11 @@ function payForGas(context: BridgesContext, packets: readonly Fresh[]): readonly
   const { remote, bank, changes } = context;
   const clock = clockOf(context);
   let [count, callGas, used] = [0, clock.callGas, 0];
+  // GW15: the relay would otherwise fail as a whole, and still pay.
+  const callGasMax = Math.min(BLOCK_CALL_GAS_MAX, callGas + remote.gasLeft());
   for (const { packet } of packets) {
     const gas = changes.pricedBridgeQueues ? runningGasOf(context, packet) : (packet?.gas ?? 0);
-    if (callGas + gas > BLOCK_CALL_GAS_MAX) break;
+    if (callGas + gas > callGasMax) break;
     count++;
     callGas += gas;
     used += packet?.kind === "call" ? Math.min(gas, remote.gasOf(packet.operations)) : gas;

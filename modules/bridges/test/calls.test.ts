@@ -5,10 +5,13 @@ import { admitAsset, openMarket } from "../../../client/market_operations.ts";
 import { linked, openAccount, pend, registerAsset, transfer, voidPending } from "../../../client/operations.ts";
 import { remoteAccountOf } from "../../../crypto/bridges/packets.ts";
 import { plannedModuleOf } from "../../../crypto/table_proof.ts";
+import { implement } from "../../../ledger/modules/interface.ts";
 import { evidenceCodec } from "../../../types/bridges/evidence.ts";
 import { encodeCallOperations } from "../../../types/bridges/packet.ts";
 import { CALL_GAS_MAX } from "../../../types/bridges/terms.ts";
+import { gasSlot } from "../../../types/fees/work.ts";
 import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";
+import { defineModule } from "../../../types/modules/declaration.ts";
 import { state as feesState } from "../../fees/state/index.ts";
 import { eventsOf, op as lendingOp, supply, withdraw } from "../../lending/sim/world.ts";
 import { DOLLAR, ETH, order } from "../../margin/sim/world.ts";
@@ -172,6 +175,22 @@ t.test("BR9: the relayer pays for the gas, a call beyond its limit fails, and a 
   t.equal(peer.record.received, 4);
   t.equal(relay(home, peer), "ok");
   t.equal(peer.record.received, 5);
+});
+
+t.test("GW15: a call that the block has no work for waits for the next relay", async (t) => {
+  let left = Number.POSITIVE_INFINITY;
+  const greedy = implement(defineModule({ id: 200, name: "greedy", version: 1, operations: { idle: {} } }), ({ work }) => ({
+    operations: { idle: () => "ok" },
+    beginBlock: () => (work.block.left > left ? work.block.count(work.block.left - left) : undefined),
+  }));
+  const { home, peer, call } = openCalls({ peer: { later: [{ state: greedy, parameters: {} }, { state: revisionState }] } });
+  peer.upgrade(plannedModuleOf(revisionState.api));
+  peer.feeMax = 1_000_000n;
+  for (const gas of [1, 16_000]) call([pay("bob", 1n), gasSlot(gas)], { amount: 10n, gas: gas + 1 });
+  left = 20_000;
+  t.same([relay(home, peer), peer.record.received], ["ok", 1]);
+  left = Number.POSITIVE_INFINITY;
+  t.same([relay(home, peer), peer.record.received], ["ok", 2]);
 });
 
 const LOT = 10_000n;

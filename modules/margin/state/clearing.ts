@@ -21,8 +21,10 @@ export function createClearing(store: Store): Clearing {
   const accountAt = (slot: number): Account => store.accounts[slot] as Account;
   const changeOpen = (slot: number, market: number, flags: number, lots: number, orders: number): void => {
     const contract = contractOf(market);
-    store.context.work.block.count(OPEN_LOTS_WORK + (accountAt(slot).positionIn(contract) === undefined ? NEW_POSITION_WORK : 0));
-    const position = store.openPosition(accountAt(slot), contract);
+    const account = accountAt(slot);
+    const before = account.positions.length;
+    const position = store.openPosition(account, contract);
+    store.context.work.block.count(OPEN_LOTS_WORK + NEW_POSITION_WORK * (account.positions.length - before));
     addOpen(position, flags, lots, orders);
     store.removeIfEmpty(position);
     store.flush();
@@ -48,8 +50,11 @@ export function createClearing(store: Store): Clearing {
     },
     covered(slot, market, flags, price, size) {
       const contract = contractOf(market);
-      store.context.work.block.count(valuationWorkOf(accountAt(slot)) - 1);
       return fills.covered(accountAt(slot), contract, flags, price, size);
+    },
+    weightOf(slot) {
+      store.sync();
+      return valuationWorkOf(accountAt(slot));
     },
     reference: (market) => listed(market)?.price.mark ?? 0,
     bandPpm: (market) => (listed(market) === undefined ? 0 : bandPpmOf(contractOf(market))),

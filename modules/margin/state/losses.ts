@@ -172,7 +172,7 @@ function deleveragePortfolio(store: Store, fund: Account, floor: number, cuts: C
 /** X46: closes a fund's position against the other side, which shares `spare`. X131: or as much of it as so many holders have. */
 function deleverage(store: Store, { account: fund, contract, size: held }: Position, spare: number, cuts: Cuts): void {
   if (cuts.left < 0) return;
-  if (!takeDeleveraging(store, contract, cuts.max)) cuts.left = -1;
+  if (!takeDeleveraging(store, contract, cuts)) cuts.left = -1;
   if (cuts.left < 0) return;
   const { market, pool } = contract;
   const { mark } = contract.price;

@@ -12,8 +12,10 @@ const SCANNED_WORK = 4;
 /** Ranking an account that is due, a position that may be settled, one that may be deleveraged, and a trigger. */
 const RANKED_WORK = 0.25;
 const HOLDER_WORK = 0.25;
-const RANKED_HOLDER_WORK = 1;
+const RANKED_HOLDER_WORK = 0.15;
 const TRIGGER_WORK = 0.25;
+/** Ranking a holder adds up its equity, at this much for each of its positions. */
+const SUMMED_POSITION_WORK = 0.05;
 
 /** Of valuing all accounts once. */
 export function valuingWorkOf({ context: { tables }, watch, accounts }: Store): number {
@@ -25,10 +27,17 @@ export function valuingWorkOf({ context: { tables }, watch, accounts }: Store): 
 
 export const holdersWorkOf = ({ holders }: Contract): number => HOLDER_WORK * holders.size;
 
-/** Returns false if the block has no work for choosing and cutting up to `cutsMax` positions. The cuts are charged when they are made. */
-export function takeDeleveraging({ context: { work } }: Store, contract: Contract, cutsMax: number): boolean {
-  const cutting = POSITION_WORK * Math.min(cutsMax, contract.holders.size);
-  if (!work.block.take(RANKED_HOLDER_WORK * contract.holders.size + cutting)) return false;
+/** Returns false if the block has no work for choosing and cutting up to `cuts.max` positions. The cuts are charged when they are made. */
+export function takeDeleveraging(
+  { context: { work, tables }, limits }: Store,
+  contract: Contract,
+  cuts: { readonly max: number; readonly left: number },
+): boolean {
+  const cutting = POSITION_WORK * Math.min(cuts.max, contract.holders.size);
+  const summed = Math.min(tables.positions.count, limits.accountPositionsMax * contract.holders.size);
+  const whole = RANKED_HOLDER_WORK * contract.holders.size + SUMMED_POSITION_WORK * summed + cutting;
+  // GW14: one deleveraging in a block is progress.
+  if (!(cuts.left === cuts.max ? work.block.take(whole) : work.block.takeIfFits(whole))) return false;
   work.block.release(cutting);
   return true;
 }

@@ -1,4 +1,4 @@
-/** X140 to X143: matching, auctions, shards and marks in blocks whose work another module has nearly used up. A twin that starts from a
+/** X140 to X145: matching, auctions, shards and marks in blocks whose work another module has nearly used up. A twin that starts from a
  *  snapshot must reach the same roots. */
 
 import t from "tap";
@@ -6,6 +6,7 @@ import { implement } from "../../../ledger/modules/interface.ts";
 import { BLOCK_TOTAL_WORK, CLOSING_WORK_MIN, gasSlot } from "../../../types/fees/work.ts";
 import { defineModule } from "../../../types/modules/declaration.ts";
 import { shards } from "../../../types/shards/shards.ts";
+import { OptionsWorld } from "../../options/test/options_world.ts";
 import { state as shardsState } from "../../shards/state/index.ts";
 import { BTC, COIN, ETH, idOf, MarginWorld, type Outcome, order, type Plan, START_PRICE, slotsOf, USD } from "../sim/world.ts";
 
@@ -95,4 +96,51 @@ t.test("X143: marks wait in a block whose signatures leave no work for valuing t
   t.match(world.contract(), { mark: START_PRICE, status: "stale" });
   world.run();
   t.match(world.contract(), { mark: START_PRICE + 10, status: "live" });
+});
+
+t.test("X141: of the auctions that have waited, the oldest is first, and only that one may overdraw a block", async (t) => {
+  const { world, use } = openWorld();
+  const bids = [BTC, ETH].map((market): Plan => ["bob", order("buy", 20, START_PRICE, { market })]);
+  fillBook(world, BTC, 8);
+  for (let subaccount = 0; subaccount < 8; subaccount++)
+    world.must(["alice", ...times(900, () => order("sell", 20, START_PRICE, { market: ETH, subaccount, mode: "postOnly" }))]);
+  for (const market of [ETH, BTC]) world.run([["venue", { type: "marketSet", market, state: "open", batchMs: 100 }]], 10);
+  if (world.ledger.height % 2 === 1) world.run();
+  use.isOn = true;
+  const marketsOf = ({ marketEvents }: Outcome) => marketEvents.flatMap((event) => (event.type === "fill" ? [event.market] : []));
+  // At odd heights the hook has taken all work before the auctions ask.
+  t.same(marketsOf(world.run(bids)), []);
+  t.same(marketsOf(world.run([], 200)), []);
+  t.same([marketsOf(world.run()), marketsOf(world.run())], [[ETH], [BTC]]);
+});
+
+t.test("X144: an auction ends the further orders of large accounts, and keeps first, small and distant ones", async (t) => {
+  const world = new OptionsWorld({ revision: 1, marketLimits: { auctionWeightMax: 32 } });
+  const series = world.list({ hasFuture: false, kinds: "calls", strikes: times(8, (at) => 9_000 + 20 * at) });
+  for (const name of ["alice", "bob", "carol", "dave"]) world.open(name, 100_000);
+  // Their weight is 3.
+  for (const name of ["alice", "carol"]) world.must([name, ...series.map((market) => order("buy", 1_000, 100, { market }))]);
+  world.must(["venue", { type: "marketSet", market: BTC, state: "open", batchMs: 100 }]);
+  const sale = (above: number) => order("sell", 20, START_PRICE + above);
+  world.must(["alice", ...times(6, () => sale(0)), sale(50)], ["carol", sale(1), sale(2)], ["dave", sale(3), sale(4)]);
+  world.addTwin();
+  const outcome = world.run([["bob", order("buy", 1_000, START_PRICE + 10)]], 200);
+  const ended = outcome.marketEvents.flatMap((event) => (event.type === "gone" ? [[event.why, event.price - START_PRICE]] : []));
+  t.same(
+    ended,
+    [0, 0, 2].map((above) => ["room", above]),
+  );
+  t.equal(fillsOf(outcome), 7);
+});
+
+t.test("X145: a move between shards waits for a block that has its work", async (t) => {
+  const { world, total } = openWorld([{ state: shardsState, parameters: { count: 2, planner: idOf("venue"), noticeMs: 1, gapMs: 1 } }]);
+  const market = ETH + 1;
+  world.must(["venue", { type: "marketOpen", market, base: COIN, quote: USD, lot: 10_000, tickValue: 100 }]);
+  world.must(["venue", slotsOf(shards, "move", { market, to: 1 })]);
+  const hasMoved = ({ result }: Outcome) => (result.moduleEvents ?? []).some(({ module }) => module === shards.id);
+  t.notOk(hasMoved(world.run(times(17_500, (): Plan => ["carol", [gasSlot(1)]]))));
+  world.addTwin();
+  t.ok(hasMoved(world.run()));
+  t.ok(total() >= 2 ** 19);
 });

@@ -29,8 +29,8 @@ export class MarketAuction {
     this.#waiting.set(market, (this.#waiting.get(market) ?? new Set<number>()).add(order));
   }
 
-  /** `isTrading` false: no auction runs, even if it is due. `isReserved`: the block has been charged for finding its price. */
-  run(work: MarketWork, { isTrading, isReserved }: Readonly<Record<"isTrading" | "isReserved", boolean>>): void {
+  /** `isTrading` false: no auction runs, even if it is due. `reserved`: what the block has been charged for finding its price. */
+  run(work: MarketWork, { isTrading, reserved }: { readonly isTrading: boolean; readonly reserved: number }): void {
     const step = this.#step;
     const { market, clearing, timeMs } = step;
     const { markets } = step.state;
@@ -45,10 +45,10 @@ export class MarketAuction {
     // X82: all orders of a spot market lie within its band, so only the reference matters here.
     if (clearing === undefined) step.band.load(step.state, market, timeMs);
     // X141: it is still due in the next block, which reserves its work.
-    if (!isReserved && auctionWorkOf(step.state, market) > Math.max(0, step.room.work)) return;
+    if (reserved === 0 && auctionWorkOf(step.state, market) > Math.max(0, step.room.work)) return;
     const workBefore = step.room.work;
     const price = findAuctionPrice(step);
-    if (isReserved) step.room.work = workBefore;
+    step.room.work = Math.min(workBefore, step.room.work + reserved);
     // X132: an auction that runs out of room is still due in the next block.
     if (price === undefined) return;
     if (price !== 0 && !this.#tradeAt(price)) return;

@@ -31,7 +31,7 @@ export function findAuctionPrice(step: MarketStep): number | undefined {
     buys.use(size);
     sales.use(size);
   }
-  step.room.work -= Math.ceil(orderWorkOf(step.state, step.market) * (buys.orders + sales.orders));
+  step.room.work -= Math.ceil(orderWorkOf(step.state, step.market) * (buys.orders + sales.orders)) + buys.weight + sales.weight;
   if (buys.isCutShort || sales.isCutShort) return undefined;
   if (volume === 0) return 0;
   // Every price in `from` to `to` has that volume. The surplus is 0 between the best orders that are left, and grows towards each side.
@@ -78,6 +78,8 @@ class Walk {
   isCutShort = false;
   /** X141: those that it has passed. */
   orders = 0;
+  /** X144: of its questions to the clearing, beyond 1 each. */
+  weight = 0;
   readonly #step: MarketStep;
   readonly #isSell: boolean;
   /** By subaccount, the lots of its orders so far, where a clearing or a listener needs them. */
@@ -137,6 +139,7 @@ class Walk {
     const subaccount = orders.records.get(order, ORDER.subaccount);
     const [flags, price, size] = [step.flagsOf(order), step.priceOf(order), step.sizeOf(order)];
     const limit = step.band.cut(this.#isSell, price);
+    if (this.#isTooHeavy(subaccount)) return this.#isCrossing(price) ? GONE_REASONS.room : undefined;
     const covered = step.clearing === undefined ? size : this.#coveredAt(order, limit);
     if (covered < size && (covered <= 0 || (flags & (ORDER_FLAGS.reduceOnly | ORDER_FLAGS.forced)) === 0)) return GONE_REASONS.money;
     if (!this.#isAllowedAt(order, limit, covered)) return GONE_REASONS.lossLimit;
@@ -146,6 +149,22 @@ class Walk {
     }
     this.#lots.set(subaccount, (this.#lots.get(subaccount) ?? 0) + covered);
     return undefined;
+  }
+
+  /** X144: each side has half of the weight, and the second half of that is for each account's first order. */
+  #isTooHeavy(subaccount: number): boolean {
+    const { limits, changes } = this.#step.state;
+    if (4 * this.weight < limits.auctionWeightMax || !changes.boundedTrading || this.#extraWeightOf(subaccount) === 0) return false;
+    return 2 * this.weight >= limits.auctionWeightMax || this.#lots.has(subaccount);
+  }
+
+  #isCrossing(limit: number): boolean {
+    const other = this.#step.book.best(this.#step.market, !this.#isSell);
+    return other !== 0 && isWithin(this.#isSell, other, limit);
+  }
+
+  #extraWeightOf(subaccount: number): number {
+    return (this.#step.clearing?.weightOf?.(subaccount) ?? 1) - 1;
   }
 
   /** X71: a reduce-only order that is not covered at its limit rests again at the furthest price from the reference at which it is. So a
@@ -185,6 +204,7 @@ class Walk {
     const step = this.#step;
     const subaccount = step.state.orders.records.get(order, ORDER.subaccount);
     const [size, earlier] = [step.sizeOf(order), this.#lots.get(subaccount) ?? 0];
+    this.weight += this.#extraWeightOf(subaccount);
     return Math.min(size, (step.clearing?.covered(subaccount, step.market, step.flagsOf(order), price, earlier + size) ?? 0) - earlier);
   }
 }

@@ -66,6 +66,7 @@ function framed(callee: Callee<Clearing>): Clearing {
     mayFill: (trade) => callee.run(() => own.mayFill(trade)),
     fill: (trade) => callee.run(() => own.fill(trade)),
     covered: (subaccount, market, flags, price, size) => callee.run(() => own.covered(subaccount, market, flags, price, size)),
+    weightOf: (subaccount) => callee.run(() => own.weightOf?.(subaccount) ?? 1),
     reference: (market) => callee.run(() => own.reference(market)),
     bandPpm: (market) => callee.run(() => own.bandPpm(market)),
     isTrading: (market) => callee.run(() => own.isTrading(market)),

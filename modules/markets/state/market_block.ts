@@ -113,18 +113,19 @@ export class MarketBlock {
     return count;
   }
 
-  /** X141: call it before `match`. `take` gets the work of all auctions that were due at `lastMs` already, and says whether they have it. */
+  /** X141: call it before `match`. `take` gets the work of each auction that was due at `lastMs` already, the oldest first, and says
+   *  whether it has it. */
   reserveAuctions(lastMs: number, take: (work: number) => boolean): void {
     const state = this.#state;
     const { reserved } = this.#runner;
     reserved.clear();
-    let work = 0;
-    for (let market = 1; market <= state.markets.count; market++) {
-      const own = isOverdue(state, market, lastMs) ? auctionWorkOf(state, market) : 0;
-      if (own > 0) reserved.add(market);
-      work += own;
+    const overdue: number[] = [];
+    for (let market = 1; market <= state.markets.count; market++) if (isOverdue(state, market, lastMs)) overdue.push(market);
+    const dueMsOf = (market: number): number => state.markets.getInteger(market, MARKET.auctionAtMs);
+    for (const market of overdue.sort((left, right) => dueMsOf(left) - dueMsOf(right))) {
+      const work = auctionWorkOf(state, market);
+      if (work > 0 && take(work)) reserved.set(market, work);
     }
-    if (work > 0 && !take(work)) reserved.clear();
   }
 
   /** Runs after the last transaction. */

@@ -16,8 +16,8 @@ import type { MarketsState } from "./markets_state.ts";
 import { MarketTrading, type MarketWork } from "./trading.ts";
 
 export class MarketRunner {
-  /** X141: the markets for whose auctions this block has reserved work. */
-  readonly reserved = new Set<number>();
+  /** X141: by market, the work that this block has reserved for its auction. */
+  readonly reserved = new Map<number, number>();
   readonly #state: MarketsState;
   readonly #log: EventLog;
   readonly #step: MarketStep;
@@ -121,7 +121,7 @@ export class MarketRunner {
       state.markets.setInteger(market, MARKET.auctionAtMs, step.timeMs);
       this.#log.market(market, state.markets.table);
     }
-    if (isInAuction(state, market)) this.#auction.run(work, { isTrading, isReserved: this.reserved.has(market) });
+    if (isInAuction(state, market)) this.#auction.run(work, { isTrading, reserved: this.reserved.get(market) ?? 0 });
     else this.#trading.run(work);
     step.finish();
     assert(isInAuction(state, market) || !step.isCrossed(), "MC3: no book is crossed");

@@ -72,6 +72,8 @@ export interface Clearing {
   /** Before an auction finds its price: how many of these lots could trade at `price`. `size` includes the subaccount's better orders on
    *  that side. An order is cancelled unless all are covered; a reduce-only one is cut, or gets a tighter limit. It must not write. */
   covered(subaccount: number, market: number, flags: number, price: number, size: number): number;
+  /** X144: how many times as long `covered` takes for this subaccount as for an ordinary one, up to 17. Without it, 1. */
+  weightOf?(subaccount: number): number;
   /** X54: the mark, and the band around it in millionths. A reference of 0 means that there is no band. */
   reference(market: number): number;
   bandPpm(market: number): number;

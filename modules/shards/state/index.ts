@@ -10,6 +10,8 @@ type Context = ModuleContext<typeof shards> & { readonly markets: MarketsService
 type Input<Name extends keyof typeof shards.operations> = ValuesOf<(typeof shards.operations)[Name]>;
 
 const NO_MOVE = { market: 0, from: 0, to: 0, atMs: 0 } as const;
+/** X145. */
+const MOVED_ORDER_WORK = 8;
 
 export const state = shardsWithLimits({ moveOrdersMax: MOVE_ORDERS_MAX });
 
@@ -17,13 +19,17 @@ export const state = shardsWithLimits({ moveOrdersMax: MOVE_ORDERS_MAX });
 export function shardsWithLimits({ moveOrdersMax }: { readonly moveOrdersMax: number }) {
   return implement(shards, (context: Context) => {
     const { markets, parameters, block } = context;
+    let hasMoveWork = false;
     return {
+      beginBlock() {
+        hasMoveWork = isMoveDue(context) && context.work.block.take(MOVED_ORDER_WORK * moveOrdersMax);
+      },
       activate() {
         if (parameters.count < markets.shards.count || parameters.count > SHARDS_MAX)
           throw new TypeError(`the parameter "count" must be from ${markets.shards.count}, the present number of shards, to ${SHARDS_MAX}`);
         markets.shards.setCount(parameters.count);
       },
-      callbacks: { mover: createMover(context, moveOrdersMax) },
+      callbacks: { mover: createMover(context, moveOrdersMax, () => hasMoveWork) },
       operations: {
         transfer: decoded(context, "transfer", (input) => transfer(context, input)),
         move: decoded(context, "move", (input) => announce(context, input)),
@@ -76,12 +82,17 @@ function obstacleTo({ markets }: Context, { market, to }: Input<"move">): "stays
   return markets.shards.isGuarded() ? "guarded" : undefined;
 }
 
-function createMover(context: Context, ordersMax: number): Mover {
-  const { tables, block, emit } = context;
+function isMoveDue(context: Context): boolean {
+  const { market, atMs } = scheduleOf(context);
+  return market !== 0 && atMs <= context.block.timeMs;
+}
+
+function createMover(context: Context, ordersMax: number, hasWork: () => boolean): Mover {
+  const { tables, emit } = context;
   const mover: Mover = {
     dueMove() {
-      const { market, to, atMs } = scheduleOf(context);
-      if (market === 0 || atMs > block.timeMs) return undefined;
+      if (!isMoveDue(context) || (context.changes.pricedWork && !hasWork())) return undefined;
+      const { market, to } = scheduleOf(context);
       // The obstacle may have come up since the announcement.
       const reason = obstacleTo(context, { market, to });
       if (reason === undefined) return { market, to, ordersMax };

@@ -11,6 +11,8 @@ import {
   OVERDRAFT_MAX,
   TRANSACTIONS_WORK_MIN,
 } from "../../../types/fees/work.ts";
+import { signedMemberRequestCodec } from "../../../types/members/member_request.ts";
+import { DEFAULT_MEMBERS_PARAMETERS } from "../../../types/members/members.ts";
 import { ALICE, BOB, transfer } from "../ledger_world.ts";
 import { burn, feeOf, run, WorkWorld } from "./work_world.ts";
 
@@ -20,7 +22,7 @@ const times = (length, make) => Array.from({ length }, make);
 const tally = (codes) => Object.fromEntries([...Map.groupBy(codes, String)].map(([code, all]) => [code, all.length]));
 
 /** `pass.work` is taken before each block's transactions. `pass.closing` is what is left after them. */
-function openWorld() {
+function openWorld(more = {}) {
   const pass = { work: 0, hasRun: false, closing: 0 };
   const hooks = ({ work }) => ({
     beginBlock() {
@@ -30,7 +32,7 @@ function openWorld() {
       pass.closing = work.block.left;
     },
   });
-  return { world: new WorkWorld({ hooks }), pass };
+  return { world: new WorkWorld({ hooks, more }), pass };
 }
 
 t.test("GW13: a pass leaves less for the transactions, and the first ones always run", async (t) => {
@@ -85,7 +87,7 @@ t.test("GW14, GW17: a pass waits in an overfull block, and runs in the next one 
   t.equal(leaderWork(), BLOCK_WORK_MAX);
 });
 
-t.test("GW15: a transaction that the block has no work for pays nothing, and can never run later", async (t) => {
+t.test("GW15: a transaction that the block has no work for can never run later, and an open one pays nothing", async (t) => {
   const { world, pass } = openWorld();
   const open = () => world.transaction(heavy(16_000));
   const sealed = () => world.sealed(10 ** 6, heavy(16_000));
@@ -93,11 +95,52 @@ t.test("GW15: a transaction that the block has no work for pays nothing, and can
   for (const make of [open, sealed, fuelled]) {
     pass.work = 1_635_000;
     const transaction = make();
-    t.same(world.charge(transaction), ["blockFull", 0], make.name);
+    t.same(world.charge(transaction), ["blockFull", make === sealed ? 10 ** 6 : 0], make.name);
     t.notOk(world.ledger.query("isNonceFree", ALICE, transaction.nonce));
     pass.work = 0;
     t.same(world.charge(transaction), ["nonceReplayed", 0]);
     t.equal(world.charge(make())[0], "ok");
   }
   t.same(world.charge(world.transaction(burn(1_000))), ["workExceeded", feeOf(2)], "too little gas is its own fault");
+});
+
+t.test("GW15: gas and fuel that no block has work for together take no block for free", async (t) => {
+  const { world } = openWorld();
+  const whole = world.transaction([...run("fuel", { gas: 130_000, work: 0 }), gasSlot(65_000), gasSlot(65_000)]);
+  t.same(world.charge(whole), ["workExceeded", feeOf(130_001)]);
+});
+
+t.test("GW17: a faulty leader's transaction that was too large for its block does not shorten the next blocks", async (t) => {
+  const { world } = openWorld();
+  const lane = times(512, () => world.sealed(10 ** 6, PAY));
+  const large = world.transaction([gasSlot(65_000), gasSlot(65_000)]);
+  t.equal(world.resultsOf([...lane, large]).at(-1), "blockFull");
+  t.ok(world.ledger.query("leaderWork") > 700_000);
+});
+
+t.test("GW14: a pass that its module can do without never overdraws a block", async (t) => {
+  const taken = [];
+  const beginBlock = ({ block }) => void taken.push(block.take(1_000_000), block.takeIfFits(1_000_000), block.takeIfFits(600_000));
+  const world = new WorkWorld({ hooks: ({ work }) => ({ beginBlock: () => beginBlock(work) }) });
+  world.execute([]);
+  t.same([taken.slice(-3), world.ledger.query("leaderWork")], [[true, false, true], TRANSACTIONS_WORK_MIN]);
+});
+
+t.test("GW15: a transaction without slots does not inherit the fuel of one that this node has loaded before", async (t) => {
+  const { world, pass } = openWorld({ members: DEFAULT_MEMBERS_PARAMETERS });
+  world.execute([world.transaction(run("fuel", { gas: 50_000, work: 0 }))]);
+  const operation = { type: "bond", amount: 1n };
+  const request = { chainId: world.chainId, sender: BOB, nonce: 0, expiryHeight: 10_000, feeMax: 10n ** 7n, operation };
+  const { transaction } = world.ledger.parse(signedMemberRequestCodec.encode({ request, signature: new Uint8Array(64) }));
+  pass.work = 1_600_000;
+  t.same(world.resultsOf([transaction]), ["memberNotFound"]);
+});
+
+t.test("GW13: a hook that runs just before the transactions leaves less for them", async (t) => {
+  const hooks = ({ work }) => ({
+    beginBlock: () => void work.block.take(800_000),
+    beforeTransactions: () => work.chargeAfter(260_000),
+  });
+  const world = new WorkWorld({ hooks, flags: { hostsPrograms: true } });
+  t.same(tally(world.resultsOf(times(8, () => world.transaction(heavy(16_000))))), { ok: 5, blockFull: 3 });
 });

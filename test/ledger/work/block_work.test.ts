@@ -107,3 +107,21 @@ t.test("GW2, GW10: a call that the block has no work for fails its caller, also 
     "the first is the call's own fault",
   );
 });
+
+t.test("GW15: a caller that keeps to the gas which the block has left never runs out of work", async (t) => {
+  const calls = [];
+  const hooks = ({ remote }) => ({
+    operations: {
+      read({ count }) {
+        if (count > remote.gasLeft()) return "ok";
+        remote.countGas(count);
+        const slots = encodeCallOperations([...burn(8 * count - 16), gasSlot(count - 2)]);
+        calls.push(remote.call({ sender: BOB, nonce: 0, slots }).code);
+        return "ok";
+      },
+    },
+  });
+  const world = new WorkWorld({ hooks, flags: { actsForPeers: true } });
+  const block = times(4, () => world.transaction(run("read", { count: 40_000 })));
+  t.same([world.resultsOf(block), calls], [fitting(4, 4), [0, 0]]);
+});

@@ -41,13 +41,15 @@ export interface Setting {
   readonly costs?: object;
   readonly hooks?: (context) => object;
   readonly flags?: object;
+  /** Further keys of the genesis. */
+  readonly more?: object;
   readonly planned?: readonly ReturnType<typeof plannedModuleOf>[];
 }
 
 export class WorkWorld extends ModuleWorld {
   readonly done: { work: number; signatures: number };
 
-  constructor({ isPriced = true, costs = {}, hooks = () => ({}), flags = {}, planned = [] }: Setting = {}) {
+  constructor({ isPriced = true, costs = {}, hooks = () => ({}), flags = {}, planned = [], more = {} }: Setting = {}) {
     const done = { work: 0, signatures: 0 };
     const api = defineModule({ ...DECLARATION, ...costs });
     const state = implement(api, (context) => {
@@ -68,10 +70,10 @@ export class WorkWorld extends ModuleWorld {
         plain: () => "ok",
         alone: () => "ok",
       };
-      const { operations: replaced, ...more } = hooks(context);
+      const { operations: replaced, ...added } = hooks(context);
       const operations = Object.entries({ ...own, ...replaced }).map(([name, handler]) => [name, decoded(context, name, handler)]);
       const prepaid = { fuel: (head) => t.u32.decode(head, 0) };
-      return { operations: Object.fromEntries(operations), verify: { alone: () => true }, prepaid, ...more };
+      return { operations: Object.fromEntries(operations), verify: { alone: () => true }, prepaid, ...added };
     });
     const balances = [ALICE, BOB].map((account) => ({ account, asset: FEE_ASSET, amount: 10n ** 12n }));
     const modules = [...planned, ...(isPriced ? [REVISION] : []), plannedModuleOf(api)];
@@ -79,7 +81,7 @@ export class WorkWorld extends ModuleWorld {
     const verifyEd25519 = () => ++done.signatures > 0;
     super({
       states: [{ ...state, ...flags }],
-      genesis: { ...genesis, plan: genesisPlanOf(...modules) },
+      genesis: { ...genesis, ...more, plan: genesisPlanOf(...modules) },
       ledger: { suites: { verifyEd25519 } },
     });
     this.done = done;

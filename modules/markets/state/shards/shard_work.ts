@@ -37,16 +37,16 @@ export class ShardWork {
     const state = this.#state;
     const { markets, budget, shardCount } = state;
     this.lastMs = lastMs;
-    if (shardCount === 1) return void this.#block.reserveAuctions(lastMs, (work) => budget.take(work));
-    let overdue = 0;
-    for (let market = 1; market <= markets.count; market++)
-      if (isOverdue(state, market, lastMs)) overdue |= 1 << markets.get(market, MARKET.away);
     let isFirst = true;
     const take = (work: number): boolean => {
-      const isTaken = (isFirst || work <= budget.left) && budget.take(work);
+      const isTaken = isFirst ? budget.take(work) : budget.takeIfFits(work);
       isFirst = false;
       return isTaken;
     };
+    if (shardCount === 1) return void this.#block.reserveAuctions(lastMs, take);
+    let overdue = 0;
+    for (let market = 1; market <= markets.count; market++)
+      if (isOverdue(state, market, lastMs)) overdue |= 1 << markets.get(market, MARKET.away);
     const mostWork = AUCTION_ORDER_WORK.spot * shardLimitsOf(state.limits).ordersMax;
     for (let turn = 0; turn < shardCount; turn++) {
       const shard = (Math.floor(this.#block.context.height / 2) + turn) % shardCount;
@@ -90,6 +90,10 @@ export class ShardBudget implements BlockShare {
   }
 
   take(work: number): boolean {
+    return this.takeIfFits(work);
+  }
+
+  takeIfFits(work: number): boolean {
     if (work > this.balance) return false;
     this.balance -= work;
     return true;
