@@ -178,6 +178,7 @@ export type {
   OperationOptions,
   OperationResult,
   ProofResult,
+  ProvableReceipt,
   ReadOptions,
   ReadResult,
   Receipt,
@@ -275,7 +276,8 @@ export {
   statements,
 } from "./statements/index.ts";
 export { type FaucetReceipt, type FaucetRequest, testnetAccount } from "./testnet.ts";
-export { createTrader, type TradeFlaw, type TradeResult, type Trader, type TraderOptions } from "./trader.ts";
+export { createTrader, type ReportedTrade, type TradeFlaw, type TradeResult, type Trader, type TraderOptions } from "./trader.ts";
+export type { TradeProof } from "./trader_proof.ts";
 export { type Decimal, formatUnits, InputError, parseUnits } from "./units.ts";
 export type { Checkpoint } from "./validator_sets.ts";
 export type { RollupChoice as PrivateRollupChoice } from "./validity/context.ts";

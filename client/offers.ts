@@ -3,6 +3,7 @@
 
 import { refusalOf } from "../types/transactions/result_codes.ts";
 import { envelopeOf, type FollowOptions, type FollowResult, submitAndFollow } from "./follow.ts";
+import type { LinkOutcome, LinkSending } from "./links/offer.ts";
 import type { PreparedTransaction } from "./open.ts";
 import type { Rpc } from "./rpc.ts";
 
@@ -14,6 +15,8 @@ export interface Offers {
   readonly earlier?: readonly PreparedTransaction[] | undefined;
   /** The way to the nodes for one version. */
   viaOf(transaction: PreparedTransaction): Via;
+  /** OL9: gets a new transaction first. Undefined: there is no link. */
+  overLink?: ((bytes: Uint8Array, how: LinkSending) => Promise<LinkOutcome | undefined> | undefined) | undefined;
   /** Returns the next version, or undefined if there is none. `isInDoubt`: a node may have taken one of the versions so far. */
   raise?: ((given: { readonly isInDoubt: boolean }) => Promise<PreparedTransaction | undefined>) | undefined;
 }
@@ -31,6 +34,16 @@ const TOO_LOW = "feeTooLow";
 const NONCE_TAKEN: readonly unknown[] = ["nonceConflict", "nonceReplayed", "nonceTooOld"];
 
 export async function followOffers(offers: Offers, options: FollowOptions): Promise<FollowedOffers> {
+  const { deadlineMs, signal } = options;
+  const endMs = performance.now() + deadlineMs;
+  const isNew = options.wasSent !== true && (offers.earlier?.length ?? 0) === 0;
+  const pushed = isNew ? await offers.overLink?.(offers.transaction.bytes, { patienceMs: deadlineMs, signal }) : undefined;
+  if (pushed === undefined) return followOverHttp(offers, options);
+  if (pushed.type === "executed") return { result: { type: "executed", status: pushed }, transaction: offers.transaction, earlier: [] };
+  return followOverHttp(offers, { ...options, deadlineMs: endMs - performance.now(), wasSent: pushed.type !== "unsent" });
+}
+
+async function followOverHttp(offers: Offers, options: FollowOptions): Promise<FollowedOffers> {
   const endMs = performance.now() + options.deadlineMs;
   const earlier = [...(offers.earlier ?? [])];
   let { transaction } = offers;

@@ -5,16 +5,38 @@ import "./codecs.ts";
 
 import { decodeMarketOperation, MARKET_OPERATION_KINDS } from "../types/markets/market_operation.ts";
 import type { Operation } from "../types/transactions/transaction.ts";
+import { createLightClient } from "./light_client.ts";
+import { canJoin, createJoiner, statusOfPart } from "./links/joining.ts";
 import { type NewOrder, placeOrder } from "./market_operations.ts";
 import { priceBeyond, SLIPPAGE_PPM } from "./market_preview.ts";
 import { createNonceSpan } from "./nonces.ts";
 import { createSender, type SendError, type SenderOptions, type SendResult, unanswered, unsent } from "./sender.ts";
 import { isCancelling } from "./sender_state.ts";
+import type { TradeProof } from "./trader_proof.ts";
 
 /** emptyBook: the other side of the book is empty. */
 export type TradeFlaw = SendError | "emptyBook";
-export type TradeResult = SendResult<TradeFlaw>;
-export type TraderOptions = SenderOptions;
+export type TradeResult = Exclude<SendResult<TradeFlaw>, Executed> | ReportedTrade;
+
+type Executed = Extract<SendResult, { readonly type: "executed" }>;
+
+/** OL6: a result as one node has reported it. */
+export interface ReportedTrade extends Executed {
+  readonly proven: "none";
+  /** Waits until the validators' certificate confirms this result. A copy of the result lacks this method. */
+  prove(options?: { readonly signal?: AbortSignal | undefined }): Promise<TradeProof>;
+}
+
+export interface TraderOptions extends SenderOptions {
+  /** True signs the open orders and quotes of one turn of the event loop as one transaction. They share its hash, fee and expiry, and
+   *  each call gets the codes of its own operations. */
+  readonly joinOrders?: boolean | undefined;
+}
+
+/** The result of a whole transaction. */
+type Sent =
+  | Exclude<SendResult, Executed>
+  | { readonly type: "reported"; readonly result: Executed; readonly prove: ReportedTrade["prove"] };
 
 export interface SendOptions {
   /** By default a transaction is sealed if one of its operations may take liquidity. */
@@ -35,16 +57,34 @@ export interface Trader {
 /** Creates a low-level trader, which signs, sends and follows the market operations of one account. */
 export function createTrader(options: TraderOptions): Trader {
   const { rpc } = options;
-  const sender = createSender(options);
+  const light = createLightClient(options);
+  const sender = createSender(options, light);
   const inSpan = createNonceSpan();
+  const join = options.joinOrders === true ? createJoiner((operations) => sendInTurn(operations, { isSealed: false })) : undefined;
+
+  async function sendNow(operations: readonly Operation[], how: { readonly isSealed: boolean }): Promise<Sent> {
+    const first = await sender.prepare(operations, how);
+    if ("type" in first) return first;
+    const result = await sender.follow(first, { via: rpc });
+    if (result.type !== "executed") return result;
+    const { status, transaction = first } = result;
+    const prove: ReportedTrade["prove"] = async ({ signal } = {}) =>
+      (await import("./trader_proof.ts")).proveTrade({ ...options, light }, { transaction, status, signal });
+    return { type: "reported", result, prove };
+  }
+
+  // CL25: a cancel never waits behind an order that is stuck.
+  const sendInTurn: typeof sendNow = (operations, how) =>
+    isCancelling(operations) ? sendNow(operations, how) : inSpan(() => sendNow(operations, how));
 
   async function send(operations: readonly Operation[], { isSealed = operations.some(mayTake) }: SendOptions = {}): Promise<TradeResult> {
-    async function sendNow(): Promise<TradeResult> {
-      const transaction = await sender.prepare(operations, { isSealed });
-      return "type" in transaction ? transaction : sender.follow(transaction, { via: rpc });
-    }
-    // CL25: a cancel never waits behind an order that is stuck.
-    return isCancelling(operations) ? sendNow() : inSpan(sendNow);
+    const joined = join !== undefined && !isSealed && canJoin(operations) ? await join(operations) : undefined;
+    const sent = joined?.result ?? (await sendInTurn(operations, { isSealed }));
+    if (sent.type !== "reported") return sent;
+    const { result, prove } = sent;
+    const status = joined === undefined ? result.status : statusOfPart(result.status, joined.part);
+    // The method is not enumerable, so that a result can still be cloned and compared.
+    return Object.defineProperty({ ...result, status, proven: "none" }, "prove", { value: prove }) as ReportedTrade;
   }
 
   return {

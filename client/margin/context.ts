@@ -9,7 +9,7 @@ import { notPerpetual } from "../markets/orders.ts";
 import { asInput } from "../modules/assets.ts";
 import type { Client } from "../modules/client.ts";
 import { inputError, orThrow, show } from "../modules/errors.ts";
-import type { ModuleClient, Receipt, TransactionOptions } from "../modules/interface.ts";
+import type { ModuleClient, ProvableReceipt, TransactionOptions } from "../modules/interface.ts";
 import { idOf } from "../modules/session.ts";
 import { InputError } from "../units.ts";
 import { MARGIN_SUBACCOUNT } from "./terms.ts";
@@ -51,7 +51,7 @@ export class MarginContext extends MarketsContext {
     return super.own({ subaccount });
   }
 
-  override send(operations: Parameters<Client["send"]>[0], options: TransactionOptions): Promise<Receipt> {
+  override send(operations: Parameters<Client["send"]>[0], options: TransactionOptions): Promise<ProvableReceipt> {
     return super.send(operations, { ...options, codes: { ...CODES, ...options.codes } });
   }
 

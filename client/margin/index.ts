@@ -9,7 +9,7 @@ import { type CancelRequest, cancel } from "../markets/orders.ts";
 import { type QuoteRequest, type QuoteResult, quote } from "../markets/quotes.ts";
 import { type OpenOrderView, openOrderViewOf } from "../markets/views.ts";
 import type { ClientExtension } from "../modules/client.ts";
-import type { ModuleClient, ReadOptions, Receipt } from "../modules/interface.ts";
+import type { ModuleClient, ProvableReceipt, ReadOptions, Receipt } from "../modules/interface.ts";
 import type { MarginDeposit, MarginMode, MarginRequest, Moved } from "./accounts.ts";
 import * as accounts from "./accounts.ts";
 import { MarginContext, type OfAnyAccount } from "./context.ts";
@@ -48,7 +48,7 @@ export interface MarginClient extends ContractsClient, ProfitsClient {
   /** Replaces the bid and the ask of one layer. A side is cut to what the margin covers. */
   quote(quote: QuoteRequest): Promise<QuoteResult>;
   /** Cancels one order, those of one contract, or all. Triggers stay. */
-  cancel(orders?: CancelRequest): Promise<Receipt>;
+  cancel(orders?: CancelRequest): Promise<ProvableReceipt>;
   /** Places a stop or a take-profit order, which takes from the book once the mark reaches its price. Triggers are public. */
   trigger(trigger: orders.TriggerRequest): Promise<TriggerView & { readonly receipt: Receipt }>;
   cancelTrigger(trigger: MarginRequest<{ readonly id: number }>): Promise<Receipt>;

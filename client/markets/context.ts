@@ -10,7 +10,7 @@ import type { SubaccountAnswer } from "../market_answers.ts";
 import { asInput } from "../modules/assets.ts";
 import type { Client } from "../modules/client.ts";
 import { inputError, show } from "../modules/errors.ts";
-import type { OperationOptions, Receipt, TransactionOptions } from "../modules/interface.ts";
+import type { OperationOptions, ProvableReceipt, TransactionOptions } from "../modules/interface.ts";
 import { withExpiredSeries } from "../options/expired.ts";
 import { InputError } from "../units.ts";
 
@@ -120,7 +120,7 @@ export class MarketsContext {
   }
 
   /** Sends the operations atomically. They are not sealed unless `options` has the key `sealed`. */
-  async send(operations: Parameters<Client["send"]>[0], options: TransactionOptions): Promise<Receipt> {
+  async send(operations: Parameters<Client["send"]>[0], options: TransactionOptions): Promise<ProvableReceipt> {
     try {
       return await this.client.send(operations, { sealed: false, ...options, codes: { ...CODES, ...options.codes } });
     } catch (error) {

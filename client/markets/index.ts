@@ -6,7 +6,7 @@ import { type AssetInfo, findMarket, findTradedAsset } from "../catalog.ts";
 import type { CandleSpan } from "../market_answers.ts";
 import type { OrderPreview } from "../market_preview.ts";
 import type { ClientExtension } from "../modules/client.ts";
-import type { OperationOptions, Receipt } from "../modules/interface.ts";
+import type { OperationOptions, ProvableReceipt, Receipt } from "../modules/interface.ts";
 import { totalHoldingsOf } from "../shards/holdings.ts";
 import { type MarketName, MarketsContext, type OfSubaccount, orUndefined } from "./context.ts";
 import { type DepthOptions, followDepth } from "./depth.ts";
@@ -40,7 +40,7 @@ export interface MarketsClient {
   /** Replaces the bid and the ask of one layer. It deposits nothing: what the subaccount's money does not cover is cut off. */
   quote(quote: QuoteRequest): Promise<QuoteResult>;
   /** Cancels one order, those of one market, or all. */
-  cancel(orders?: orders.CancelRequest): Promise<Receipt>;
+  cancel(orders?: orders.CancelRequest): Promise<ProvableReceipt>;
   /** Moves money from the account into its subaccount, and opens that if it is new. */
   deposit(movement: orders.Movement): Promise<Receipt>;
   /** Moves money back, and opens the account in that asset if it is new. */

@@ -10,7 +10,7 @@ import { cancelAllOrders, cancelOrder, deposit, openSubaccount, placeOrder, setO
 import { type OrderPreview, previewOrder } from "../market_preview.ts";
 import { asInput } from "../modules/assets.ts";
 import { ClientError, checkKeys, inputError, show } from "../modules/errors.ts";
-import type { ModuleOperation, OperationOptions, Receipt, TransactionOptions } from "../modules/interface.ts";
+import type { ModuleOperation, OperationOptions, ProvableReceipt, Receipt, TransactionOptions } from "../modules/interface.ts";
 import { ownOpening } from "../modules/own_opening.ts";
 import type { PreparedTransaction } from "../open.ts";
 import { gatheringOf, transferOf } from "../shards/holdings.ts";
@@ -54,7 +54,7 @@ export type OrderResult = (OrderView | UnindexedOrder) & {
   /** What was moved from the account into the subaccount for this order, such as "50.02 USD". */
   readonly deposited: string | undefined;
   /** It proves that the order was accepted. The status and the fills are one node's word. */
-  readonly receipt: Receipt;
+  readonly receipt: ProvableReceipt;
 };
 
 /** The order was accepted, but no node said in time what became of it. `order` may say it later. */
@@ -141,7 +141,7 @@ async function sendAndProveRace(
   context: MarketsContext,
   operations: readonly SentOperation[],
   options: TransactionOptions,
-): Promise<Receipt> {
+): Promise<ProvableReceipt> {
   let signed: PreparedTransaction | undefined;
   function onFollowed(transaction: PreparedTransaction): void {
     signed = transaction;
@@ -154,7 +154,7 @@ async function sendAndProveRace(
   }
 }
 
-export async function cancel(context: MarketsContext, request: CancelRequest = {}): Promise<Receipt> {
+export async function cancel(context: MarketsContext, request: CancelRequest = {}): Promise<ProvableReceipt> {
   checkKeys(request, ["id", "market", "subaccount", ...SEND_KEYS], "cancel({ id })");
   const { id, market: name, subaccount: given, ...options } = request;
   const how = { ...options, urgent: true };
@@ -170,7 +170,11 @@ export async function cancel(context: MarketsContext, request: CancelRequest = {
 }
 
 /** A clock that is ahead of the chain's must not keep orders open. */
-async function cancelAll(context: MarketsContext, all: Parameters<typeof cancelAllOrders>[0], how: OperationOptions): Promise<Receipt> {
+async function cancelAll(
+  context: MarketsContext,
+  all: Parameters<typeof cancelAllOrders>[0],
+  how: OperationOptions,
+): Promise<ProvableReceipt> {
   try {
     return await context.send([cancelAllOrders(all)], how);
   } catch (error) {
@@ -180,7 +184,7 @@ async function cancelAll(context: MarketsContext, all: Parameters<typeof cancelA
 }
 
 /** X54. The ledger counts in units, of which the minimum order has `orderUnitsMin`. The amount "0" removes the limit. */
-export async function limitOrders(context: MarketsContext, request: Movement): Promise<Receipt> {
+export async function limitOrders(context: MarketsContext, request: Movement): Promise<ProvableReceipt> {
   checkKeys(request, ["amount", "asset", "subaccount", ...SEND_KEYS], 'limitOrders({ amount: "50000", asset: "USD" })');
   const { amount, asset: name, subaccount, ...how } = request;
   const catalog = await context.readCatalog();
@@ -195,7 +199,7 @@ export async function limitOrders(context: MarketsContext, request: Movement): P
   return context.send([...opening, setOrderLimit({ subaccount: own.number, units: grains / asset.unit })], how);
 }
 
-export async function move(context: MarketsContext, direction: "deposit" | "withdraw", request: Movement): Promise<Receipt> {
+export async function move(context: MarketsContext, direction: "deposit" | "withdraw", request: Movement): Promise<ProvableReceipt> {
   checkKeys(request, ["asset", "amount", "subaccount", ...SEND_KEYS], `${direction}({ amount: "500", asset: "USD" })`);
   const { asset: name, amount, subaccount: given, ...how } = request;
   const own = context.own({ subaccount: given });

@@ -6,7 +6,7 @@ import { type MarketInfo, parsePrice, parseSize } from "../catalog.ts";
 import { quoteLayer } from "../market_operations.ts";
 import { asInput } from "../modules/assets.ts";
 import { ClientError, checkKeys } from "../modules/errors.ts";
-import type { OperationOptions, Receipt } from "../modules/interface.ts";
+import type { OperationOptions, ProvableReceipt } from "../modules/interface.ts";
 import { decimalOf, type MarketName, type MarketsContext, type OfSubaccount, SEND_KEYS, wholeNumberOf } from "./context.ts";
 import { type OpenOrderView, openOrderViewOf } from "./views.ts";
 
@@ -32,7 +32,7 @@ export interface QuoteRequest extends OfSubaccount, OperationOptions {
 export interface QuoteResult {
   readonly bid: OpenOrderView | undefined;
   readonly ask: OpenOrderView | undefined;
-  readonly receipt: Receipt;
+  readonly receipt: ProvableReceipt;
 }
 
 const KEYS = ["market", "bid", "ask", "layer", "tillMs", "renewals", "subaccount", ...SEND_KEYS];

@@ -13,7 +13,17 @@ import { type ColdAmount, type ColdHoldings, type ColdOptions, cold, type Revive
 import type { FaucetReceipt } from "../testnet.ts";
 import { createAssetResolver, type ResolveAsset } from "./assets.ts";
 import { inputError, receiptOrThrow } from "./errors.ts";
-import type { ModuleClient, ModuleOperation, OperationMethod, ReadOptions, Receipt, TransactionOptions, WaitOptions } from "./interface.ts";
+import type {
+  ModuleClient,
+  ModuleOperation,
+  OperationMethod,
+  ProvableReceipt,
+  ReadOptions,
+  Receipt,
+  TransactionOptions,
+  WaitOptions,
+} from "./interface.ts";
+import { withJoinedOrders } from "./joined.ts";
 import { type Balance, type BalanceOptions, balance, type FaucetOptions, faucet, type Payment, pay } from "./payments.ts";
 import {
   chainOf,
@@ -44,9 +54,9 @@ export interface Client {
   /** Brings that money back to its owner, and returns what it has revived. `pay` does so by itself. */
   revive(options?: ReviveOptions): Promise<readonly ColdAmount[]>;
   /** Sends operations such as `transfer(…)`, or those of modules, in one transaction, and waits until the result is proven. */
-  send(operations: readonly (ModuleOperation | Operation)[], options?: TransactionOptions): Promise<Receipt>;
+  send(operations: readonly (ModuleOperation | Operation)[], options?: TransactionOptions): Promise<ProvableReceipt>;
   /** Submits a signed transaction again and waits for its result. It is executed at most once, however often it is submitted. */
-  resume(transaction: PreparedTransaction | Uint8Array, options?: WaitOptions): Promise<Receipt>;
+  resume(transaction: PreparedTransaction | Uint8Array, options?: WaitOptions): Promise<ProvableReceipt>;
   /** Yields events in order and without gaps, until the loop is left or `signal` aborts. They are one node's word. */
   watch(options?: WatchOptions): AsyncGenerator<WatchedEvent, void, undefined>;
   /** On a testnet: opens and funds an account. */
@@ -77,7 +87,7 @@ export function createClient(
 export function createClient(options?: ClientOptions): Client;
 export function createClient(options: ClientOptions = {}): Client {
   const session = createSession(options);
-  const transactions = createTransactions(session);
+  const transactions = options.joinOrders === true ? withJoinedOrders(createTransactions(session)) : createTransactions(session);
   const context = { session, transactions, resolveAsset: createAssetResolver(session) };
   const explained = { subject: "The transaction", resume: transactions.resume };
   const methods: Omit<Client, "use"> = {

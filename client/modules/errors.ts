@@ -5,7 +5,7 @@ import { meantHint } from "../../types/near.ts";
 import type { OperationCodeName, TransactionCodeName } from "../../types/transactions/result_codes.ts";
 import type { PreparedTransaction } from "../open.ts";
 import type { Failure, FailureReason } from "./failures.ts";
-import type { OperationResult, Receipt, WaitOptions } from "./interface.ts";
+import type { OperationResult, ProvableReceipt, Receipt, WaitOptions } from "./interface.ts";
 
 type Retry = (options?: WaitOptions) => Promise<Receipt>;
 
@@ -94,7 +94,7 @@ export function receiptOrThrow(
     readonly subject: string;
     readonly resume: (transaction: PreparedTransaction, options?: WaitOptions) => Promise<OperationResult>;
   },
-): Receipt {
+): ProvableReceipt {
   if (result.ok) return result;
   const { subject, resume } = context;
   if (result.type === "notSent") return orThrow<never>(result, { what: `${subject} was not sent`, type: "notSent" });

@@ -55,6 +55,13 @@ export interface ModuleOperation<A extends ModuleApi = ModuleApi> {
   readonly input: unknown;
 }
 
+/** A class, because the compiler then knows that a copy lacks the method. */
+declare class Provable {
+  /** After `prove: false`: waits for the proof, and returns the proven receipt. Throws ClientError like `resume`, also if the transaction
+   *  is proven to have failed. A copy of the receipt lacks this method. */
+  prove(options?: Pick<WaitOptions, "signal">): Promise<Receipt>;
+}
+
 /** A transaction that is final and executed. */
 export interface Receipt {
   readonly type: "executed";
@@ -71,11 +78,14 @@ export interface Receipt {
   readonly status: ExecutedStatus;
 }
 
+/** OL6: a receipt whose proof can be had later. */
+export interface ProvableReceipt extends Receipt, Provable {}
+
 /** executed: the transaction is final and its fee is paid; `reason` is a declared error or one of the kernel's. notSent: nothing was signed. unfinished:
  *  it was signed and has no result; `mayHappenUntil` says whether it may still be executed, so check that before you send the operation again. */
 export type OperationResult<Error extends string = never> =
-  | (Receipt & { readonly ok: true })
-  | (Receipt & {
+  | (ProvableReceipt & { readonly ok: true })
+  | (ProvableReceipt & {
       readonly ok: false;
       readonly reason: Error | (string & {});
       readonly meaning?: string | undefined;

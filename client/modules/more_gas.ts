@@ -44,9 +44,9 @@ export async function sendWithGas(sending: Sending): Promise<OperationResult> {
     const needs = `The operations that failed need ${estimate.isComplete ? "" : "more than "}${estimate.gasNeeded} gas, and have ${estimate.gas}.`;
     const advice = `${needs} ${estimate.isComplete ? `Send them again with gasSlot(${extra}) as the last operation.` : "Split them."}`;
     const hasNoneRun = result.proven === "result" && undone.length === slots.length;
-    if (!mayRepeat || !estimate.isComplete || !hasNoneRun || repeats === REPEATS_MAX) return { ...result, advice };
+    if (!mayRepeat || !estimate.isComplete || !hasNoneRun || repeats === REPEATS_MAX) return Object.assign(result, { advice });
     sent = await sendUntilRun(sending, [...slots, gasSlot(extra)]);
-    if (sent.type === "notSent") return { ...result, advice: `${advice} That was not possible (${sent.reason}).` };
+    if (sent.type === "notSent") return Object.assign(result, { advice: `${advice} That was not possible (${sent.reason}).` });
   }
 }
 

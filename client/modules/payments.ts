@@ -100,7 +100,9 @@ export async function pay(context: PaymentContext, payment: Payment): Promise<Re
   // Not linked, so that the transfer also succeeds if somebody else opens the account first.
   const result = await transactions.send(operations, { ...options, atomic: false });
   const isReferenceRefused = !result.ok && result.type === "executed" && result.reason === "reservedField";
-  const explained = isReferenceRefused ? { ...result, advice: "Only a chain with the module `statements` takes a reference." } : result;
+  const explained = isReferenceRefused
+    ? Object.assign(result, { advice: "Only a chain with the module `statements` takes a reference." })
+    : result;
   return receiptOrThrow(explained, { subject: `The payment of ${text} to ${to.slice(0, 8)}…`, resume: transactions.resume });
 }
 

@@ -5,6 +5,8 @@ import { SEALED_EXPIRY_HEIGHTS_MAX } from "../../types/limits.ts";
 import { refusalOf } from "../../types/transactions/result_codes.ts";
 import type { TransactionStatus } from "../answers.ts";
 import type { Answer } from "../http.ts";
+import type { LinkOutcome, LinkSending } from "../links/offer.ts";
+import { sendOverLink } from "../links/send.ts";
 import type { PreparedTransaction } from "../open.ts";
 import type { CallOptions, Rpc } from "../rpc.ts";
 import type { Endpoint, Nodes } from "./nodes.ts";
@@ -61,6 +63,15 @@ export function createRelay(
       return answer;
     },
   };
+}
+
+/** OL9: uses the link of the preferred node. One that has held the transaction for too long is no longer preferred. */
+export async function relayOverLink(nodes: Nodes, bytes: Uint8Array, how: LinkSending): Promise<LinkOutcome | undefined> {
+  const [endpoint, next] = nodes.inOrder();
+  const node = await endpoint?.connect();
+  const outcome = node?.ok === true ? await sendOverLink(node.rpc, bytes, how) : undefined;
+  if (outcome?.type === "late" && next !== undefined && nodes.inOrder()[0] === endpoint) nodes.prefer(next);
+  return outcome;
 }
 
 const unreachable = (message: string): Answer<never> => ({ ok: false, failure: { type: "unreachable", message } });

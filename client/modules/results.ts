@@ -13,7 +13,8 @@ import type { FollowResult } from "../follow.ts";
 import type { GenesisAnswer } from "../genesis.ts";
 import { canRetry } from "../http.ts";
 import { adviceOf, type Failure, fail, unanswered, withAdvice } from "./failures.ts";
-import type { OperationResult, Receipt, TransactionOptions } from "./interface.ts";
+import type { Receipt, TransactionOptions } from "./interface.ts";
+import type { Unprovable } from "./later_proof.ts";
 import type { Node } from "./nodes.ts";
 import { type Relayed, statusAt } from "./relay.ts";
 import type { EncodedOperations } from "./transactions.ts";
@@ -29,7 +30,11 @@ export interface Naming extends Pick<TransactionOptions, "codes"> {
 
 /** CL18: asks one node for a result and its proof. A node that does not know the transaction is given it, since the node that reported it
  *  as executed may have lied. */
-export async function proveResult(node: Node, transaction: Relayed, signal: AbortSignal | undefined): Promise<Outcome | Failure> {
+export async function proveResult(
+  node: Pick<Node, "rpc" | "chain"> & { readonly light: Pick<Node["light"], "receipt"> },
+  transaction: Relayed,
+  signal: AbortSignal | undefined,
+): Promise<Outcome | Failure> {
   const answer = await statusAt(node.rpc, transaction, { signal });
   if (!answer.ok) return asPassing(unanswered(answer.failure));
   const status = answer.value;
@@ -75,7 +80,7 @@ export function executedResult(
   { hash, nonce }: Pick<Receipt, "hash" | "nonce">,
   { status, proven }: Outcome,
   { parts = status.operationCodes.map((_, first) => ({ first, api: undefined })), codes = {} }: Naming,
-): OperationResult {
+): Unprovable {
   const given = Object.entries(codes).map(([name, each]) => ({ name, ...each }));
   const outcomes = (status.operationCodes.length === 0 ? [] : parts).map(({ first, api }) => {
     const code = status.operationCodes[first] ?? Number.NaN;

@@ -14,10 +14,11 @@ import { createSender, type Draft, EXPIRES_AFTER, FOLLOW_PAUSES, type Sender } f
 import { isTrading } from "../sender_state.ts";
 import { type Failure, fail, unanswered, withAdvice } from "./failures.ts";
 import type { ModuleOperation, OperationResult, TransactionOptions, WaitOptions } from "./interface.ts";
+import { withProve } from "./later_proof.ts";
 import { createLimiter } from "./limiter.ts";
 import { sendWithGas } from "./more_gas.ts";
 import type { Node } from "./nodes.ts";
-import { createRelay, EXPIRES_AFTER_MAX } from "./relay.ts";
+import { createRelay, EXPIRES_AFTER_MAX, relayOverLink } from "./relay.ts";
 import { executedResult, type Naming, type Outcome, proveResult, whyUnfinished } from "./results.ts";
 import type { Session } from "./session.ts";
 import { type EncodedOperations, encodeOperations } from "./transactions.ts";
@@ -37,6 +38,7 @@ const URGENT_IN_FLIGHT_MAX = 32;
 type Sent = Naming & WaitOptions & Pick<Offers, "earlier">;
 interface Following extends Sent, Pick<Offers, "raise"> {
   readonly wasSent: boolean;
+  readonly isUrgent?: boolean | undefined;
   /** Gets the result before its proof. True ends the call without one. */
   readonly isReplaced?: ((result: FollowResult) => Promise<boolean>) | undefined;
   readonly onFollowed?: ((followed: Pick<Offers, "transaction" | "earlier">) => void) | undefined;
@@ -80,6 +82,7 @@ export function createTransactions(session: Session): Transactions {
       ...how,
       signal,
       wasSent: false,
+      isUrgent: options.urgent,
       raise,
       onFollowed: noteFollowed(how, options),
       async isReplaced(followed) {
@@ -243,7 +246,8 @@ async function awaitResult(session: Session, first: PreparedTransaction, how: Fo
   const { nonce, expiryHeight } = envelope;
   const viaOf = (version: PreparedTransaction) =>
     createRelay(nodes, { transaction: { ...version, expiryHeight }, patienceMs: options.requestDeadlineMs });
-  const offers = { transaction: first, earlier: how.earlier, raise: how.raise, viaOf };
+  const overLink: Offers["overLink"] = (bytes, sending) => relayOverLink(nodes, bytes, { ...sending, isUrgent: how.isUrgent });
+  const offers = { transaction: first, earlier: how.earlier, raise: how.raise, overLink, viaOf };
   const {
     result: followed,
     transaction,
@@ -271,5 +275,7 @@ async function awaitResult(session: Session, first: PreparedTransaction, how: Fo
     return { ...unfinished, reason: signal?.aborted === true ? "aborted" : "unproven", advice };
   }
   session.writtenHeight = Math.max(session.writtenHeight, outcome.status.height);
-  return executedResult({ hash: transaction.hash, nonce }, outcome, how);
+  const naming = { ...(how.parts && { parts: how.parts }), codes: how.codes };
+  const resume = (same: PreparedTransaction, given?: WaitOptions) => awaitResult(session, same, { ...naming, ...given, wasSent: true });
+  return withProve(executedResult({ hash: transaction.hash, nonce }, outcome, how), { transaction, resume });
 }

@@ -31,6 +31,8 @@ export interface ClientOptions
   readonly fetch?: Fetch | undefined;
   /** False uses HTTP alone. Default: transactions and fills take an order link, if the node offers one and `fetch` is the runtime's. */
   readonly orderLinks?: boolean | undefined;
+  /** True signs the open orders and quotes of one turn of the event loop as one transaction. They share its hash, fee and expiry. */
+  readonly joinOrders?: boolean | undefined;
 }
 
 export interface Session {
@@ -54,6 +56,7 @@ const OPTION_KEYS = [
   "requestDeadlineMs",
   "fetch",
   "orderLinks",
+  "joinOrders",
   "bls",
   "suite",
   "fee",
@@ -73,6 +76,8 @@ export function createSession(given: ClientOptions): Session {
   for (const [name, ms] of Object.entries({ deadlineMs, requestDeadlineMs }))
     if (typeof ms !== "number" || !(ms > 0 && ms <= DEADLINE_MS_MAX))
       throw inputError(`\`${name}\` must be a number of ms above 0, not ${show(ms)}.`);
+  for (const name of ["orderLinks", "joinOrders"] as const)
+    if (typeof (given[name] ?? false) !== "boolean") throw inputError(`\`${name}\` must be true or false, not ${show(given[name])}.`);
   const urls = [given.url ?? given.urls ?? DEFAULT_URL].flat();
   if (urls.length === 0 || !urls.every((url) => typeof url === "string"))
     throw inputError(`\`url\` must be a string such as "${DEFAULT_URL}", or a list of at least one.`);

@@ -10,7 +10,7 @@ import type { MarginAccountId } from "../margin/views.ts";
 import type { MarketName } from "../markets/context.ts";
 import type { Client } from "../modules/client.ts";
 import { inputError, orThrow, show } from "../modules/errors.ts";
-import type { ModuleClient, Receipt, TransactionOptions } from "../modules/interface.ts";
+import type { ModuleClient, ProvableReceipt, TransactionOptions } from "../modules/interface.ts";
 import { InputError } from "../units.ts";
 import type { Output } from "./views.ts";
 
@@ -41,7 +41,7 @@ export class OptionsContext extends MarginContext {
     this.options = client.use(api).options;
   }
 
-  override send(operations: Parameters<Client["send"]>[0], options: TransactionOptions): Promise<Receipt> {
+  override send(operations: Parameters<Client["send"]>[0], options: TransactionOptions): Promise<ProvableReceipt> {
     return super.send(operations, { ...options, codes: { ...CODES, ...options.codes } });
   }
 

@@ -42,7 +42,7 @@ export const isRevived = (result: OperationResult): boolean =>
 /** For accounts that are not revived beforehand: a payee's, and those of operations that are sent without `debits`. */
 export const withRevivalAdvice = (result: OperationResult, { own }: Draft): OperationResult =>
   !result.ok && own.lease !== undefined && NOT_OPEN.includes(result.reason)
-    ? { ...result, advice: `${result.advice} ${REVIVAL_ADVICE}` }
+    ? Object.assign(result, { advice: `${result.advice} ${REVIVAL_ADVICE}` })
     : result;
 
 export function createWake(session: Session, send: SendAsIs): Wake {
