@@ -44,7 +44,18 @@ export const REASONS: Readonly<Partial<Record<ErrorName, readonly string[]>>> = 
   ],
   OperationRejected: ["noRoom", "cancelTooCostly"],
   InvalidNonce: ["nonceTooOld", "nonceReplayed", "nonceTooFar"],
-  ExchangeNotAvailable: ["behind", "stale", "notCertified", "generating", "replacedKey", "expired", "returned", "feeAboveCap", "feeTooLow"],
+  ExchangeNotAvailable: [
+    "blockFull",
+    "behind",
+    "stale",
+    "notCertified",
+    "generating",
+    "replacedKey",
+    "expired",
+    "returned",
+    "feeAboveCap",
+    "feeTooLow",
+  ],
 };
 
 /** CL17: whether the transaction may have been executed, or still be. */

@@ -81,7 +81,7 @@ t.test("X142: shards share the block's work", async (t) => {
   t.equal(fillsOf(world.must(sweep())), 10_500);
   use.isOn = true;
   const fills = fillsOf(world.must(sweep()));
-  t.ok(fills > 3_000 && 12 * fills < CLOSING_WORK_MIN, `${fills} trades`);
+  t.ok(fills > 3_000 && fills < 10_500 && 12 * fills < CLOSING_WORK_MIN, `${fills} trades`);
   t.ok(total() <= BLOCK_TOTAL_WORK);
 });
 
