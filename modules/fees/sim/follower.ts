@@ -92,7 +92,9 @@ function chargesOf(
     const offer = Number(ledger.query("fees", transaction).offered);
     const gas = gasOf(transaction, receipt);
     const cost = costOf(prices, { transaction, gas });
-    const paid = UNCHARGED.has(receipt.code) ? 0 : transaction.sealed === undefined ? Math.min(offer, cost) : offer;
+    // GW15: a sealed transaction pays although its block has no work for it.
+    const isUncharged = UNCHARGED.has(receipt.code) || (receipt.code === CODES.blockFull && transaction.sealed === undefined);
+    const paid = isUncharged ? 0 : transaction.sealed === undefined ? Math.min(offer, cost) : offer;
     return transaction.sender === "" ? [] : [{ transaction, receipt, offer, gas, cost, paid }];
   });
 }
