@@ -200,7 +200,7 @@ tests:
       - { series: 'sealstone_margin_initial_rate_rise_ratio{market="2"}', values: 0.1x30 }
       - { series: 'sealstone_margin_deleveraged_total{asset="1"}', values: 7x30 }
       - { series: 'sealstone_margin_deleveraged_total{asset="2"}', values: 0x20 7x10 }
-      - { series: 'sealstone_margin_profits_frozen', values: 0x20 1x10 }
+      - { series: "sealstone_margin_profits_frozen", values: 0x20 1x10 }
       - { series: 'sealstone_lending_pool_grains{asset="1"}', values: 0x30 }
       - { series: 'sealstone_lending_pool_grains{asset="2"}', values: 5x20 -5x10 }
     promql_expr_test:
