@@ -102,6 +102,10 @@ export const CHANGES = {
     revision: 1,
     without: "Worthless options can close all series of an underlying, and dated futures escape the rising initial rate.",
   },
+  overdueTakeovers: {
+    revision: 1,
+    without: "A portfolio without a book stays below its margin, until one move within the jump limit passes its loss to the fund.",
+  },
   partialBackstops: {
     revision: 1,
     without: "A few lots of a series, or many small positions, hide an account from standing backstops.",

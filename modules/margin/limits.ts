@@ -95,8 +95,11 @@ export const INTEREST_CLAMP_PPM = 500;
 export const FUNDING_PPM_MAX = 80_000;
 export const FUNDING_PERIOD_SECONDS = 8 * 3_600;
 
-/** X162: how long an order must have rested, and the work of asking whether it could trade, beside its account's valuation. */
-export const IMPACT_REST_MS = 1_000;
+/** X157: a portfolio is overdue if X43 has chosen it within so many seconds before. Backstops take this much beyond what restores h = 1. */
+export const OVERDUE_SECONDS = 30;
+export const OVERDUE_EXTRA_PPM = 20_000;
+
+/** X162: the work of asking whether an order could trade, beside its account's valuation. */
 export const IMPACT_ASK_WORK = 8;
 
 /** X160: how often an account's losses are noted in one waiting time. */

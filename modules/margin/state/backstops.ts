@@ -1,19 +1,22 @@
 /** X44: standing offers to take over accounts and to buy from funds, and the line in which a block asks them. */
 
-import { HALVINGS_MAX, POSITION_WORK, SHARE_UNITS_MIN } from "../limits.ts";
+import { HALVINGS_MAX, OVERDUE_EXTRA_PPM, POSITION_WORK, SHARE_UNITS_MIN } from "../limits.ts";
 import { mulDivFloor, PPM } from "./numbers.ts";
 import type { Account, Contract, Pool, Position } from "./records.ts";
 import { NO_LEGS } from "./series.ts";
 import type { Store } from "./store.ts";
-import { isPaused, lotsForSale, notionalOf, planFundSale, planTakeover, sellFromFund, type Takeover, takeOver } from "./takeovers.ts";
+import { isPaused, lotsForSale, notionalOf, type Parties, planFundSale, planTakeover, sellFromFund, takeOver } from "./takeovers.ts";
 import {
+  equityOf,
   freeMarginOf,
   initialPpmAt,
   isLarge,
   isOpenToTakeover,
   maintenanceAfterForced,
+  maintenanceOf,
   needOf,
   positionsMaintenanceOf,
+  type Target,
   valuationWorkOf,
 } from "./valuation.ts";
 
@@ -85,15 +88,16 @@ export class Backstops {
     });
   }
 
-  relieveAccount(account: Account): void {
+  relieveAccount(target: Target): void {
+    const { account } = target;
     const store = this.#store;
     const { work } = store.context;
-    const isDue = (): boolean => isOpenToTakeover(account);
+    const isDue = (): boolean => isOpenToTakeover(target);
     let relieving: readonly Contract[] | undefined;
     this.#ask(account.pool, isDue, (taker, grains) => {
       const isPlainOffer = account.rules !== undefined && taker.rules === undefined;
       let positions = account.positions.filter(({ contract, size }) => size !== 0 && contract.isActive);
-      if (!this.#isPartial) return isPlainOffer ? PASSED : this.#takeShare({ taker, account }, grains, positions);
+      if (!this.#isPartial) return isPlainOffer ? PASSED : this.#takeShare({ taker, ...target }, grains, positions);
       work.charge(2 * valuationWorkOf(account));
       if (isPlainOffer) {
         relieving ??= relievingPerpetualsOf(store, account);
@@ -102,12 +106,12 @@ export class Backstops {
       positions = fitting(store, taker, positions);
       if (positions.length === 0 || taker === account) return PASSED;
       // X153: a large account can be built so that nobody takes it, and X155 bounds the work that it wastes.
-      return this.#takeShare({ taker, account }, grains, positions) || (isLarge(account) ? PASSED : 0);
+      return this.#takeShare({ taker, ...target }, grains, positions) || (isLarge(account) ? PASSED : 0);
     });
   }
 
   /** Returns the value that the backstop took of these positions. */
-  #takeShare(parties: Pick<Takeover, "taker" | "account">, grains: number, positions: readonly Position[]): number {
+  #takeShare(parties: Parties, grains: number, positions: readonly Position[]): number {
     const store = this.#store;
     const { work } = store.context;
     const { taker, account } = parties;
@@ -115,7 +119,9 @@ export class Backstops {
     let need = 0;
     for (const { contract, size } of positions) need += needOf(contract, Math.abs(size));
     if (account.rules !== undefined && taker.rules !== undefined) need = account.rules.initialOf(account, NO_LEGS, "withoutOrders");
-    const sharePpm = Math.min(shareOf(grains, notionalOf(positions)), shareOf(freeMarginOf(taker), need));
+    const value = notionalOf(positions);
+    const neededPpm = parties.isOverdue ? restoringPpmOf(store, account, value) : PPM;
+    const sharePpm = Math.min(shareOf(grains, value), shareOf(freeMarginOf(taker), need), neededPpm);
     for (let halvings = 0; halvings <= (this.#isPartial ? HALVINGS_MAX : 0); halvings++) {
       if (this.#isPartial) work.charge(4 * (valuationWorkOf(account) - 1) + 2 * (valuationWorkOf(taker) - 1) + halvings);
       const takeover = planTakeover(store, parties, sharePpm >>> halvings, positions);
@@ -141,6 +147,14 @@ export class Backstops {
       line.push(taker);
     }
   }
+}
+
+/** X157: the share that brings h a little above 1, and is enough for X44's least value after rounding to lots. */
+function restoringPpmOf({ context }: Store, account: Account, value: number): number {
+  context.work.charge(2 * valuationWorkOf(account));
+  const maintenance = maintenanceOf(account);
+  const restoring = shareOf(3 * (maintenance - equityOf(account)), maintenance) + OVERDUE_EXTRA_PPM;
+  return Math.max(restoring, shareOf(2 * SHARE_UNITS_MIN * account.pool.unit, value));
 }
 
 /** X153: the perpetuals of a portfolio in which a forced order would lower its maintenance margin. */

@@ -1,11 +1,27 @@
 /** X162: the premium from the orders that have rested and could trade. One reading serves all contracts of a second, and bounds their work. */
 
+import { ExpiryQueue } from "../../../ledger/bank/expiry_queue.ts";
 import { GONE_REASONS } from "../../../types/markets/market_event.ts";
-import { IMPACT_ASK_WORK, IMPACT_REST_MS } from "../limits.ts";
+import type { RestingOrder } from "../../markets/state/service.ts";
+import { IMPACT_ASK_WORK } from "../limits.ts";
 import { Fills } from "./fills.ts";
 import type { Account, Contract } from "./records.ts";
 import type { Store } from "./store.ts";
 import { valuationWorkOf } from "./valuation.ts";
+
+/** Of one side of a book. */
+interface Walk {
+  readonly contract: Contract;
+  readonly beyond: (price: number) => number;
+  /** By account, the lots that count so far. */
+  readonly counted: Map<number, number>;
+  /** The accounts with an order that could not trade, and those whose orders end if the work runs out. */
+  readonly refused: Set<number>;
+  readonly idle: Set<number>;
+  missing: number;
+  ticks: bigint;
+  work: number;
+}
 
 export class ImpactReading {
   readonly #store: Store;
@@ -23,48 +39,46 @@ export class ImpactReading {
 
   /** The sum of the ticks by which the best `lots` of a side that count lie beyond the mark. */
   ticksBeyond(contract: Contract, side: { readonly isSell: boolean; readonly mark: number; readonly lots: number }): bigint {
-    const { context, accounts, limits } = this.#store;
-    const { markets, block } = context;
-    const { market, listing, pool } = contract;
+    const { context, limits } = this.#store;
     const { isSell, mark } = side;
     const beyond = (price: number): number => (isSell ? mark - price : price - mark);
-    const best = markets.best(market, isSell);
+    const best = context.markets.best(contract.market, isSell);
     if (best === 0 || beyond(best) <= 0) return 0n;
-    this.#fills ??= new Fills(this.#store);
-    const least = markets.parameters.orderUnitsMin * pool.unit;
-    const counted = new Map<number, number>();
-    const refused = new Set<number>();
-    const idle = new Set<number>();
-    this.#idle.push({ market, slots: idle });
-    let [missing, ticks, left] = [side.lots, 0n, this.#left + limits.impactOwnWork];
-    for (const order of markets.restingOrders(market, isSell)) {
-      const { subaccount, flags, price } = order;
-      if (missing === 0 || beyond(price) <= 0) break;
-      if (left <= 0) {
+    const work = this.#left + limits.impactOwnWork;
+    const walk: Walk = { contract, beyond, counted: new Map(), refused: new Set(), idle: new Set(), missing: side.lots, ticks: 0n, work };
+    this.#idle.push({ market: contract.market, slots: walk.idle });
+    for (const { order, isAsked } of stepsOf(context.markets.restingOrders(contract.market, isSell), beyond)) {
+      if (walk.work <= 0) {
         this.#hasRunOut = true;
         break;
       }
-      left--;
-      if (order.isDead || block.timeMs - order.restedMs < IMPACT_REST_MS) continue;
-      if (order.size * price * listing.tickValue < least || refused.has(subaccount)) {
-        idle.add(subaccount);
-        continue;
-      }
-      const account = accounts[subaccount] as Account;
-      left -= IMPACT_ASK_WORK + valuationWorkOf(account);
-      const before = counted.get(subaccount) ?? 0;
-      const wanted = before + Math.min(missing, order.size);
-      const covered = this.#fills.covered(account, contract, flags, price, wanted);
-      const lots = covered > before && order.isAllowed(covered) ? covered - before : 0;
-      if (before + lots < wanted) for (const set of [refused, idle]) set.add(subaccount);
-      counted.set(subaccount, before + lots);
-      missing -= lots;
-      ticks += BigInt(lots) * BigInt(beyond(price));
+      if (isAsked) this.#ask(walk, order);
+      else walk.work--;
+      if (walk.missing === 0) break;
     }
     // X143
-    context.work.block.count(this.#left + limits.impactOwnWork - left);
-    this.#left = Math.max(0, Math.min(this.#left, left));
-    return ticks;
+    context.work.block.count(work - walk.work);
+    this.#left = Math.max(0, Math.min(this.#left, walk.work));
+    return walk.ticks;
+  }
+
+  /** Counts the rested lots of an order that could trade at its present price. */
+  #ask(walk: Walk, order: RestingOrder): void {
+    const { contract, counted, refused, idle } = walk;
+    const { subaccount, flags, price, rested } = order;
+    const least = this.#store.context.markets.parameters.orderUnitsMin * contract.pool.unit;
+    if (order.size * price * contract.listing.tickValue < least || refused.has(subaccount)) return void idle.add(subaccount);
+    const account = this.#store.accounts[subaccount] as Account;
+    walk.work -= IMPACT_ASK_WORK + valuationWorkOf(account);
+    const before = counted.get(subaccount) ?? 0;
+    const wanted = before + Math.min(walk.missing, rested.size);
+    this.#fills ??= new Fills(this.#store);
+    const covered = this.#fills.covered(account, contract, flags, price, wanted);
+    const lots = covered > before && order.isAllowed(covered) ? covered - before : 0;
+    if (before + lots < wanted) for (const set of [refused, idle]) set.add(subaccount);
+    counted.set(subaccount, before + lots);
+    walk.missing -= lots;
+    walk.ticks += BigInt(lots) * BigInt(walk.beyond(rested.price));
   }
 
   /** Once a side has run out of work. So the same orders, in whichever contract, cannot use up that of the next second. */
@@ -74,4 +88,26 @@ export class ImpactReading {
     for (const { market, slots } of this.#idle)
       for (const slot of slots) this.#store.context.markets.endOrders(slot, market, GONE_REASONS.money);
   }
+}
+
+/** Each order beyond the mark as it is looked at, and again when it is to be asked. X156: orders are asked by their rested price, the best
+ *  first. Otherwise one that moves to the front at the last moment would count its old price in place of the makers'. */
+function* stepsOf(book: Iterable<RestingOrder>, beyond: Walk["beyond"]): Generator<{ order: RestingOrder; isAsked: boolean }> {
+  const waiting: RestingOrder[] = [];
+  // Its slots are positions in `waiting`, from 1, and its times are minus the ticks beyond the mark.
+  const queue = new ExpiryQueue();
+  function* askedDownTo(ticks: number): ReturnType<typeof stepsOf> {
+    for (let slot = queue.due(-ticks); slot !== 0; slot = queue.due(-ticks)) {
+      queue.remove(slot);
+      yield { order: waiting[slot - 1] as RestingOrder, isAsked: true };
+    }
+  }
+  for (const order of book) {
+    const { price, rested } = order;
+    if (beyond(price) <= 0) break;
+    yield* askedDownTo(beyond(price));
+    yield { order, isAsked: false };
+    if (!order.isDead && rested.size > 0 && beyond(rested.price) > 0) queue.insert(waiting.push(order), -beyond(rested.price));
+  }
+  yield* askedDownTo(1);
 }

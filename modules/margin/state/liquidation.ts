@@ -2,7 +2,7 @@
  *  the forced orders when their markets trade. */
 
 import { ORDER_FLAGS, type SendOrder } from "../../markets/state/service.ts";
-import { FORCED_WORK } from "../limits.ts";
+import { FORCED_WORK, OVERDUE_SECONDS } from "../limits.ts";
 import { Backstops } from "./backstops.ts";
 import { emitLiquidating } from "./events.ts";
 import { topUpLate } from "./losses.ts";
@@ -30,7 +30,7 @@ export type ForcedQueues = ReadonlyMap<number, readonly number[]>;
 
 /** Call `Store.noteActivity` first. */
 export function chooseForced(store: Store): ForcedQueues {
-  const { work } = store.context;
+  const { work, changes } = store.context;
   const second = Math.floor(store.context.block.timeMs / 1_000);
   const queues = new Map<number, number[]>();
   const enqueue = ({ market }: Contract, { slot }: Account): void => {
@@ -58,9 +58,10 @@ export function chooseForced(store: Store): ForcedQueues {
     // X131: the others keep their turn in this second.
     if (!work.canStep) break;
     work.charge(FORCED_WORK + (account.rules === undefined ? 0 : account.positions.length * valuationWorkOf(account)));
+    const isOverdue = changes.overdueTakeovers && account.rules !== undefined && second - account.chosenSecond <= OVERDUE_SECONDS;
     const line = choose(account);
     topUpLate(store, account);
-    line.relieveAccount(account);
+    line.relieveAccount({ account, isOverdue });
     const contract = isUnsafe(account) ? (account.rules === undefined ? largestOf : mostRelievingOf)(account) : undefined;
     if (contract !== undefined) enqueue(contract, account);
   }
@@ -83,7 +84,7 @@ function* inTurn(store: Store, second: number): Generator<Account> {
     return false;
   });
   const rankAt = ({ slot }: Account): number => rankOf(watch.equityAt(slot), watch.maintenanceAt(slot));
-  large.sort((left, right) => left.forcedSecond - right.forcedSecond || rankAt(left) - rankAt(right) || left.slot - right.slot);
+  large.sort((left, right) => left.chosenSecond - right.chosenSecond || rankAt(left) - rankAt(right) || left.slot - right.slot);
   large.splice(limits.forcedMax);
   const half = Math.floor(work.left / 2);
   let served = 0;

@@ -107,7 +107,8 @@ export function releasesOf(store: Store, account: Account): { grains: number; at
 }
 
 function takeTurn(store: Store, account: Account, isFrozen: boolean): void {
-  const risen = account.collateral?.rules.revalue(account.slot) ?? 0;
+  // X161: a wrong index of collateral must not raise what a loan can take out.
+  const risen = isFrozen ? 0 : (account.collateral?.rules.revalue(account.slot) ?? 0);
   if (risen !== 0) addPaidIn(account, risen);
   const own = ownEquityOf(account, equityOf(account));
   const paidIn = Math.min(own, account.paidIn + (isFrozen ? 0 : account.waiting));

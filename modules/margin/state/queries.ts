@@ -115,7 +115,8 @@ function healthOf(store: Store, { owner, subaccount }: AccountKey): Output<"heal
     paidIn,
     isCalled,
     topUpSource,
-    topUpLimit,
+    // X154: a fund uses the field for its discount.
+    topUpLimit: account.isFund ? 0 : topUpLimit,
     backstop: store.offers.get(account.slot) ?? 0,
     positions: account.positions.filter(({ contract }) => contract.rules === undefined).map(positionView),
     triggers: account.triggers.map(({ slot: _, sequence: __, ...trigger }) => trigger),
@@ -203,7 +204,7 @@ function riskView(store: Store, account: Account): Output<"atRisk">["accounts"][
   const maintenance = valuation.maintenanceOf(account);
   const value = valuation.grossValueOf(account);
   const distancePpm = distancePpmOf(equity - maintenance, value);
-  const isOpenToTakeover = valuation.isOpenToTakeover(account);
+  const isOpenToTakeover = valuation.isOpenToTakeover({ account });
   return { ...store.keyOf(account), asset: account.pool.asset, equity, maintenance, value, distancePpm, isOpenToTakeover };
 }
 

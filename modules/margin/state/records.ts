@@ -233,6 +233,11 @@ export class Account implements Row {
     this.forcedSecond = grains === 0 ? 0 : WAITING_TAG + grains;
   }
 
+  /** X155: the second in which X43 last chose it. 0 if a turn of X160 has noted profit since. */
+  get chosenSecond(): number {
+    return this.waiting > 0 ? 0 : this.forcedSecond;
+  }
+
   get isFund(): boolean {
     return this.mode === MODE.fund;
   }

@@ -22,6 +22,7 @@ import {
   maintenanceOf,
   needOf,
   positionsMaintenanceOf,
+  type Target,
   worstOf,
 } from "./valuation.ts";
 
@@ -35,6 +36,8 @@ export interface Takeover {
   readonly equity: number;
 }
 
+export type Parties = Target & Pick<Takeover, "taker">;
+
 export interface FundSale extends Leg {
   readonly taker: Account;
   readonly price: number;
@@ -44,13 +47,14 @@ export interface FundSale extends Leg {
 /** Call `Store.noteActivity` first. X153: a backstop may take a share of only some `positions`. */
 export function planTakeover(
   store: Store,
-  { taker, account }: Pick<Takeover, "taker" | "account">,
+  parties: Parties,
   sharePpm: number,
-  positions: readonly Position[] = account.positions,
+  positions: readonly Position[] = parties.account.positions,
 ): Takeover | MarginError {
+  const { taker, account } = parties;
   if (taker === account) return "sameSubaccount";
   if (taker.pool !== account.pool) return "wrongAsset";
-  if (!isOpenToTakeover(account)) return "notOpenToTakeover";
+  if (!isOpenToTakeover(parties)) return "notOpenToTakeover";
   const legs: Leg[] = [];
   let value = 0;
   let relief = 0;
@@ -68,7 +72,8 @@ export function planTakeover(
     // X98: the share would only remove a hedge.
     if (relief <= 0) return "notOpenToTakeover";
   }
-  const equity = mulDivFloor(equityOf(account), relief, maintenanceOf(account));
+  // X157: from h = 2/3 on, the owner keeps the rest.
+  const equity = Math.min(mulDivFloor(equityOf(account), relief, maintenanceOf(account)), mulDivFloor(relief, 2, 3));
   return whyNotTaken(store, taker, legs, equity) ?? { taker, account, legs, value, equity };
 }
 

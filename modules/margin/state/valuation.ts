@@ -6,6 +6,12 @@ import { fractionCeil, mulDivFloor, PPM, rateCeil } from "./numbers.ts";
 import type { Account, Contract, Position, Price, Trigger } from "./records.ts";
 import { NO_LEGS } from "./series.ts";
 
+/** An account that may be taken over. X157: only standing offers treat one as overdue. */
+export interface Target {
+  readonly account: Account;
+  readonly isOverdue?: boolean;
+}
+
 /** X32: the funding of so many lots, rounded against their holder, for a sum per lot of `whole` + `fraction` / 2^32 grains. */
 export const owedFor = (size: number, whole: number, fraction: number): number => size * whole + fractionCeil(size, fraction);
 
@@ -154,8 +160,9 @@ export const rankOf = (equity: number, maintenance: number): number => mulDivFlo
 /** Call `Store.noteActivity` first. */
 export const hasActiveLots = ({ positions }: Account): boolean => positions.some(({ size, contract }) => size !== 0 && contract.isActive);
 
-/** X44. Call `Store.noteActivity` first. */
-export const isOpenToTakeover = (account: Account): boolean => 3 * equityOf(account) < 2 * maintenanceOf(account) && hasActiveLots(account);
+/** X44, X157. Call `Store.noteActivity` first. */
+export const isOpenToTakeover = ({ account, isOverdue }: Target): boolean =>
+  3 * equityOf(account) < (isOverdue ? 3 : 2) * maintenanceOf(account) && hasActiveLots(account);
 
 /** X70: does it fire at or below its price? Otherwise it fires at or above it. */
 export const firesOnFall = ({ kind, side }: Pick<Trigger, "kind" | "side">): boolean => (kind === "stop") === (side === "sell");

@@ -38,6 +38,54 @@ t.test("X162: an order counts once it has rested for a second", async (t) => {
   }
 });
 
+const CANCEL_BIDS = { type: "cancelAll", subaccount: 0, market: BTC, sides: "buy" } as const;
+const quote = (price: number, bidSize: number) =>
+  ({ type: "quote", subaccount: 0, market: BTC, layer: 0, bid: price, bidSize, ask: 0, askSize: 0, tillMs: 0, number: 0 }) as const;
+
+/** The rates of three seconds with four blocks each, of which `plansOf` fills the last three. */
+function ratesWith(world: MarginWorld, plansOf: (block: number) => readonly Plan[]): number[] {
+  return [0, 1, 2].map(() => {
+    for (const block of [0, 1, 2]) world.run(plansOf(block), 200);
+    if (world.twins.length === 0) world.addTwin();
+    world.second();
+    return world.contract().fundingPpm;
+  });
+}
+
+t.test("X156: a maker that replaces its bids in every block counts at its worst prices, also if dust fills them", async (t) => {
+  const dust = (): Plan => ["bob", order("sell", 10, 10_000, { mode: "immediateOrCancel" })];
+  const quoting = openBook({ revision: 1 });
+  rateOf(quoting);
+  quoting.must(["alice", CANCEL_BIDS, quote(10_020, 50_000)]);
+  t.same(
+    ratesWith(quoting, (block) => [["alice", quote([10_030, 10_018, 10_025][block] as number, 50_000)], dust()]),
+    [18, 18, 18].map(rateAt),
+  );
+  const placing = openBook({ revision: 1 });
+  rateOf(placing);
+  const rates = ratesWith(placing, (block) => [["alice", CANCEL_BIDS, bid(20_000, 10_010 + block), bid(5_010, 10_030 + block)], dust()]);
+  // In the first second only the better bid has replaced one.
+  t.same(rates, [10, 20, 20].map(rateAt));
+});
+
+const LATE_BIDS: Readonly<Record<string, (block: number) => readonly Plan[1][]>> = {
+  "its price rises in the last block": (block) => [quote(block === 2 ? 10_050 : 10_001, 10_000)],
+  "it grows in the last block": (block) => [block === 2 ? quote(10_050, 10_000) : quote(10_020, 10)],
+  "it is missing in one block": (block) => [quote(10_050, block === 1 ? 0 : 10_000)],
+  "it enters behind the takers": () => [CANCEL_BIDS, order("buy", 10_000, 10_050)],
+  "its loss limit refuses the fill": (block) => [about("setLimits", "carol", { lossUnits: 1 }), quote(10_097 + block, 10_000)],
+};
+
+for (const [why, operationsOf] of Object.entries(LATE_BIDS)) {
+  t.test(`X156: a bid that is replaced neither raises nor lowers the rate if ${why}`, async (t) => {
+    const world = openBook({ revision: 1 });
+    rateOf(world);
+    const rates = ratesWith(world, (block) => [["carol", ...operationsOf(block)]]);
+    t.same(rates, [20, 20, 20].map(rateAt));
+    t.match(world.health("carol").positions, [{ buys: 10_000 }]);
+  });
+}
+
 const PHANTOMS: Readonly<Record<string, (world: MarginWorld) => unknown>> = {
   "its loss limit refuses the fill": (world) => world.must(["carol", about("setLimits", "carol", { lossUnits: 1 }), bid(10_000, 10_099)]),
   "the fill would lack margin": (world) => world.must(["carol", bid(10_000, 10_099), op("withdraw", { grains: 200 * DOLLAR })]),

@@ -160,6 +160,19 @@ t.test("X161: the guardian freezes profit for a time, and never what was paid in
   t.equal(world.query("profitTerms", {}).frozenUntilMs, 0);
 });
 
+t.test("X161, X108: during a freeze, a rise of collateral raises no loan", async (t) => {
+  const world = new LendingWorld({ revision: 1 }).borrow("alice", { lots: 10_000 });
+  world.must(["carol", supply(100_000)], ["guardian", freeze(86_400)]);
+  for (let step = 0; step < 20; step++) {
+    world.report({ [ETH]: 10_100 });
+    world.run([], 4_000);
+  }
+  world.run([], 8 * HOUR_MS);
+  t.match(world.health("alice"), { equity: 8_080 * DOLLAR, paidIn: 8_000 * DOLLAR });
+  world.run([], 24 * HOUR_MS);
+  t.equal(world.health("alice").paidIn, 8_080 * DOLLAR);
+});
+
 t.test("X161: the venue sets the time, and a change releases nothing early", async (t) => {
   const world = withWinner(new MarginWorld({ revision: 1 }));
   t.equal(world.send("guardian", setWait(3_600)), "notApproved");

@@ -20,6 +20,7 @@ import { MarketRunner } from "./market_runner.ts";
 import type { MarketsState } from "./markets_state.ts";
 import { middleOf } from "./middle.ts";
 import type { OrderBook } from "./order_book.ts";
+import { noteReplaced } from "./replacements.ts";
 import type { MarketWork } from "./trading.ts";
 
 /** The first word of a record that a table keeps in its `before` copy. */
@@ -181,7 +182,7 @@ export class MarketBlock {
     for (const slot of ended.items.subarray(0, ended.count).sort()) this.#log.gone(slot, records.get(slot, ORDER.reason));
     inOrderOfEntry(entering, { records, height: this.#context.height });
     if (isDue || entering.count + sealed.count + open.count > 0) this.#runner.run(market, work);
-    for (const list of [ended, entering, sealed, open]) list.count = 0;
+    for (const list of [ended, entering, sealed, open, work.replaced]) list.count = 0;
   }
 
   #collectMarkets(): void {
@@ -217,6 +218,10 @@ export class MarketBlock {
           continue;
         }
         this.book.remove(order, size);
+        if (this.#state.changes.restedFunding && this.#state.isContract(words[at + ORDER.market] as number)) {
+          const price = before[then + ORDER.price] as number;
+          noteReplaced(records, order, { before: { price, size }, timeMs: this.#context.timeMs, replaced: work.replaced });
+        }
       }
       (status === STATUS.ended ? work.ended : work.entering).push(order);
     }
@@ -281,7 +286,7 @@ export class MarketBlock {
   #workOf(market: number): Work {
     while (this.#work.length <= market) {
       const lists = { ended: new NodeList(), entering: new NodeList(), sealed: new NodeList(), open: new NodeList() };
-      this.#work.push({ ...lists, isChanged: false, height: -1, middleBefore: 0 });
+      this.#work.push({ ...lists, replaced: new NodeList(), isChanged: false, height: -1, middleBefore: 0 });
     }
     const work = this.#work[market] as Work;
     if (work.height !== this.#context.height) {

@@ -120,6 +120,9 @@ export const ORDER = {
   place: 14,
   /** X162: in a contract market, the time at which it got its `place`. */
   restedMs: 16,
+  /** X156: what the orders that it has replaced offered, from the start of the second of `restedMs` on. */
+  inheritedPrice: 18,
+  inheritedSize: 19,
   ...POOLED,
   keyWords: 3,
 } as const;

@@ -6,6 +6,7 @@ import { SURVIVES_PAUSE } from "./guarded.ts";
 import { LISTENER, StepListener } from "./listener.ts";
 import { MARKET, MARKET_ASSET, ORDER, STATUS, SUBACCOUNT } from "./market_layout.ts";
 import type { MarketsState } from "./markets_state.ts";
+import { restedOf } from "./replacements.ts";
 import { type FillListener, ORDER_FLAGS, type RestingOrder } from "./service.ts";
 
 /** A market's step, or what stands for one. */
@@ -48,7 +49,7 @@ export function* restingOrdersOf(
     flags: records.get(order, ORDER.flags),
     price,
     size: records.get(order, ORDER.size),
-    restedMs: records.getInteger(order, ORDER.restedMs),
+    rested: restedOf(records, order, step.timeMs),
     // The book keeps an order that has ended in this block until the markets trade.
     isDead: records.get(order, ORDER.status) !== STATUS.open || whyDead(state, order, step) !== undefined,
     isAllowed: (size) => listener.allowsOrder(records.table, order, { price, size }),

@@ -35,14 +35,17 @@ export interface Trade {
   weight: number;
 }
 
-/** X162: an order in the book of a contract market. */
-export interface RestingOrder {
-  readonly subaccount: number;
-  readonly flags: number;
+export interface Offered {
   readonly price: number;
   readonly size: number;
-  /** When it got its time priority; 0: before revision 1. */
-  readonly restedMs: number;
+}
+
+/** X162: an order in the book of a contract market. */
+export interface RestingOrder extends Offered {
+  readonly subaccount: number;
+  readonly flags: number;
+  /** X156: what it has offered for at least a second. That is never a better price or more lots, and may be 0 lots. */
+  readonly rested: Offered;
   /** It has ended, or a taker would end it: it is cancelled, expired or paused. */
   readonly isDead: boolean;
   /** X120: whether the listener would let its subaccount trade so many lots at its price. */

@@ -10,6 +10,7 @@ import { mulDivCeil, mulDivFloor, PPM } from "./integers.ts";
 import { MARKET, ORDER, ORDER_FLAG_CUT, ORDER_FLAG_QUOTE } from "./market_layout.ts";
 import { isWithin, type MarketStep } from "./market_step.ts";
 import { findMiddle, middleOf } from "./middle.ts";
+import { passOnRest } from "./replacements.ts";
 import { ORDER_FLAGS, type SendOrder, VERDICT } from "./service.ts";
 
 export const NEVER_RESTS = ORDER_OPTIONS.immediateOrCancel | ORDER_OPTIONS.fillOrKill;
@@ -17,6 +18,8 @@ export const NEVER_RESTS = ORDER_OPTIONS.immediateOrCancel | ORDER_OPTIONS.fillO
 /** The new orders of one market, each list in the order in which it is processed. */
 export interface MarketWork {
   readonly entering: NodeList;
+  /** X156: what `noteReplaced` has collected. */
+  readonly replaced: NodeList;
   readonly sealed: NodeList;
   readonly open: NodeList;
   /** X79: the middle of the book before the block; 0 if it was empty. */
@@ -31,11 +34,13 @@ export class MarketTrading {
     this.#step = step;
   }
 
-  run({ entering, sealed, open, middleBefore }: MarketWork): void {
+  run({ entering, replaced, sealed, open, middleBefore }: MarketWork): void {
     const step = this.#step;
     const { clearing, market } = step;
     const state = step.state.markets.get(market, MARKET.state);
     const slidesLast = step.state.version > 1;
+    if (clearing !== undefined && replaced.count > 0)
+      passOnRest(step.state.orders.records, { replaced, entering, reference: clearing.reference(market) });
     for (let index = 0; index < entering.count; index++) {
       const order = entering.items[index] as number;
       if (state === MARKET_STATES.cancelsOnly) step.drop(order, GONE_REASONS.marketClosed);

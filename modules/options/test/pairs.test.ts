@@ -1,10 +1,12 @@
-/** X150 to X155: what two accounts of one person can do at revision 0, and no longer at revision 1. The initial rate is 10 %, the cap
+/** X150 to X155, X157: what two accounts of one person can do at revision 0, and no longer at revision 1. The initial rate is 10 %, the cap
  *  10,000,000 and the fund 200,000. A lot is a dollar. A twin that starts from a snapshot must reach the same roots. */
 
 import t from "tap";
 import { plannedModuleOf } from "../../../crypto/table_proof.ts";
+import { moduleAccountOf } from "../../../types/modules/table_layout.ts";
 import { PARAMETERS, post, supply, withdraw } from "../../lending/sim/world.ts";
 import { state as lending } from "../../lending/state/index.ts";
+import { margin } from "../../margin/api.ts";
 import { violationsOf } from "../../margin/test/conservation.ts";
 import { BTC, DOLLAR, ETH, idOf, op, order, START_MS } from "../../margin/test/margin_world.ts";
 import { options } from "../api.ts";
@@ -213,7 +215,7 @@ t.test("X153: a few lots of a series do not hide a perpetual from an offer witho
       world.trade("alice", "bob", 1_000_000);
       world.tradeIn(market, ["alice", "bob"], 100);
       world.addTwin();
-      slide(world, listing.kinds ? 8_400 : 9_200);
+      for (const price of listing.kinds ? [9_200, 8_400] : [9_200]) world.second({ [BTC]: price });
       return [world.sizeOf("carol"), world.sizeOf("carol", market), violationsOf(world)];
     });
     t.same(sizes, [
@@ -230,7 +232,7 @@ t.test("X153: an offer without series leaves a perpetual that hedges, and takes 
   world.tradeIn(market, ["bob", "alice"], 100_000);
   world.trade("alice", "bob", 50_000, { market: ETH });
   world.trade("alice", "bob", 200_000);
-  slide(world, 8_500);
+  for (const price of [9_250, 8_500]) world.second({ [BTC]: price });
   t.same([world.sizeOf("carol"), world.sizeOf("carol", ETH), world.sizeOf("alice", ETH)], [200_000, 0, 50_000]);
 });
 
@@ -262,6 +264,8 @@ t.test("X154: a fund's discount grows over five seconds, and starts again with a
     const discountAt = (mark) => mark - named(world.second({ [BTC]: mark }, buy), "positionTaken")[0].price;
     const first = [discountAt(8_800), discountAt(8_800)];
     world.addTwin();
+    const fund = { owner: moduleAccountOf(margin.id), subaccount: world.contract().fund.subaccount };
+    t.match(world.query("health", fund), { mode: "fund", topUpLimit: 0 }, "the field of the discount is not shown as a top-up");
     return [...first, ...[8_800, 8_800, 8_800, 8_800, 8_800, 7_960].map(discountAt)];
   });
   t.same(prices, [
@@ -297,4 +301,47 @@ t.test("X155: portfolios that use up the work of every block neither delay other
   const turns = traders.map(([seller]) => world.tables.accounts.get({ owner: idOf(seller), subaccount: 0 }).forcedSecond);
   const now = Math.floor(world.timeMs / 1_000);
   t.same([Math.min(...turns), Math.max(...turns)], [now - 1, now], "one block is not enough for all, and none waits longer than a second");
+});
+
+t.test("X157: backstops bring a future without a book back above its margin, so the next move costs the fund nothing", async (t) => {
+  const results = atBoth((revision) => {
+    const world = venue(revision).open("alice", 100_000).open("bob", 1_000_000).open("carol", 1_000_000);
+    const [future] = world.list({ hasFuture: true, strikes: [] });
+    world.tradeIn(future, ["bob", "alice"], 1_000_000);
+    world.must(["carol", order("buy", 1_000, 9_000, { market: future, mode: "postOnly" }), offer("carol")[1]]);
+    const first = named(world.second({ [BTC]: 10_500 }), "takenOver");
+    const byHand = world.send("bob", op("takeOver", { owner: idOf("alice"), target: 0, sharePpm: 1_000_000 }));
+    t.same([first, byHand], [[], "notOpenToTakeover"], "the book and the owner have a second");
+    world.addTwin();
+    const paid = named(world.second(), "takenOver").map(({ equity }) => dollars(equity));
+    const size = world.sizeOf("alice", future);
+    const closed = named(world.second({ [BTC]: 11_025 }), "positionClosed");
+    return [paid, size, closed.some(({ why }) => why === "bankrupt")];
+  });
+  // Alice has 50,000 of the 52,500 that she needs. The share is 3 · 2,500 / 52,500 + 2 %, and brings two thirds of its margin.
+  t.same(results, [
+    [[], -1_000_000, true],
+    [[5_700], -837_143, false],
+  ]);
+});
+
+t.test("X155, X160: a portfolio with waiting profit has its turn like any other", async (t) => {
+  const world = venue(1, { limits: { forcedMax: 1 } })
+    .open("alice", 2_000)
+    .open("bob", 1_000_000)
+    .open("carol", 4_000);
+  world.trade("carol", "bob", 40_000, { price: 9_500 });
+  world.trade("bob", "carol", 40_000);
+  withdrawAll(world, "carol");
+  world.run([], 4 * HOUR_MS);
+  world.second();
+  const [put] = world.list({ hasFuture: false, kinds: "puts", strikes: [12_000] });
+  for (const seller of ["alice", "carol"]) world.tradeIn(put, ["bob", seller], 6_000);
+  const fieldOf = (name) => world.tables.accounts.get({ owner: idOf(name), subaccount: 0 }).forcedSecond;
+  for (const price of [9_200, 8_500, 8_000]) world.second({ [BTC]: price });
+  t.ok(fieldOf("carol") > 2 ** 52, "its profit is noted");
+  world.second({ [BTC]: 7_300 });
+  world.run([], 1_000);
+  const now = Math.floor(world.timeMs / 1_000);
+  t.same([fieldOf("alice"), fieldOf("carol")].sort(), [now - 1, now]);
 });

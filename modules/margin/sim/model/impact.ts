@@ -21,30 +21,38 @@ export function premiumTicksOf(model: Model, contract: Contract, given: { mark: 
   const lotsOf = (found: typeof counted): number => found.reduce((total, { lots }) => total + lots, 0);
   const wanted = Number(divideUp(10_000n * pool.unit, mark * tickValue));
   const idle: number[] = [];
+  const ticksOf = (price: number): number => (price - Number(mark)) * (isSell ? -1 : 1);
+  /** Those that were looked at and not yet asked. */
+  const seen: typeof orders = [];
   let work = 0;
-  for (const order of orders) {
-    const { subaccount: slot, price, size } = order;
-    if (lotsOf(counted) === wanted) break;
+  while (orders.length + seen.length > 0 && lotsOf(counted) < wanted) {
     if (work >= reading.shared + limits.impactOwnWork) {
       model.reach("X162 work runs out");
       reading.hasRunOut = true;
       break;
     }
-    work += 1;
+    seen.sort((left, right) => ticksOf(right.rested.price) - ticksOf(left.rested.price));
+    const [[order], [next]] = [seen, orders];
+    if (next !== undefined && (order === undefined || ticksOf(next.price) > ticksOf(order.rested.price))) {
+      work += 1;
+      orders.shift();
+      if (next.rested.size === 0) model.reach("X162 order has not rested");
+      else if (!next.isDead && ticksOf(next.rested.price) > 0) seen.push(next);
+      continue;
+    }
+    const { subaccount: slot, price, size, flags, rested, isAllowed } = seen.shift() as (typeof seen)[number];
     const own = counted.filter((each) => each.slot === slot);
     const isSmall = BigInt(size) * BigInt(price) * tickValue < BigInt(context.markets.parameters.orderUnitsMin) * pool.unit;
-    const isFresh = order.restedMs + 1_000 > context.block.timeMs;
-    if (isFresh) model.reach("X162 order has not rested");
-    if (isSmall && !order.isDead && !isFresh) idle.push(slot);
-    if (order.isDead || isFresh || isSmall || own.some(({ isCut }) => isCut)) continue;
+    if (isSmall) idle.push(slot);
+    if (isSmall || own.some(({ isCut }) => isCut)) continue;
     const account = store.accountAt(slot) as Account;
     work += 9 + Math.floor(account.positions.length / (rulesOf(account) === undefined ? 16 : 4));
-    const asked = Math.min(size, wanted - lotsOf(counted));
-    const covered = orderRules(model).covered(slot, market, order.flags, price, lotsOf(own) + asked);
-    const lots = covered > lotsOf(own) && order.isAllowed(covered) ? covered - lotsOf(own) : 0;
+    const asked = Math.min(rested.size, wanted - lotsOf(counted));
+    const covered = orderRules(model).covered(slot, market, flags, price, lotsOf(own) + asked);
+    const lots = covered > lotsOf(own) && isAllowed(covered) ? covered - lotsOf(own) : 0;
     model.reach(lots < asked ? "X162 order could not trade" : "X162 order counts");
     if (lots < asked) idle.push(slot);
-    counted.push({ slot, lots, price, isCut: lots < asked });
+    counted.push({ slot, lots, price: rested.price, isCut: lots < asked });
   }
   for (const slot of new Set(idle)) reading.ending.push({ slot, market });
   reading.shared -= Math.min(reading.shared, Math.max(0, work - limits.impactOwnWork));

@@ -19,7 +19,7 @@ import {
 import { endTrigger, sideOf } from "./changes.ts";
 import { topUp } from "./losses.ts";
 import type { Account, Contract, Model, Pool, Position, Trigger } from "./store.ts";
-import { fundDiscountOf, isOpenToTakeover, saleableOf, type Taken, takeFromFund, takeOver } from "./takeovers.ts";
+import { fundDiscountOf, isOpenToTakeover, type Parties, saleableOf, type Taken, takeFromFund, takeOver } from "./takeovers.ts";
 
 interface Queued {
   readonly account: Account;
@@ -92,15 +92,20 @@ function chooseForced(model: Model): readonly Queued[] {
     .sort((left, right) => descending(right.rank, left.rank));
   if (due.length > limits.forcedMax) model.reach("X43 accounts wait");
   const waiting = due.map(({ account }) => account);
-  const large = waiting.filter(isLarge).sort((left, right) => left.forcedSecond - right.forcedSecond);
+  const lastOf = ({ forcedSecond }: Account): number => (forcedSecond > 2 ** 52 ? 0 : forcedSecond);
+  const large = waiting.filter(isLarge).sort((left, right) => lastOf(left) - lastOf(right));
   const groups = changes.liquidationTurns ? [large, waiting.filter((account) => !isLarge(account))] : [waiting];
   for (const account of groups.flatMap((group) => group.slice(0, limits.forcedMax))) {
+    const hasSeries = amounts.rulesOf(account) !== undefined;
+    const isOverdue = changes.overdueTakeovers && hasSeries && lastOf(account) + 30 >= second;
     store.set(account, { forcedSecond: second });
     if (model.context.changes.boundedTrading) topUp(model, account, (contract) => contract);
-    const isNeeded = (): boolean => isOpenToTakeover(model, account);
-    const hasSeries = amounts.rulesOf(account) !== undefined;
+    const isNeeded = (): boolean => isOpenToTakeover(model, account, isOverdue);
     const whole = { hasSeries, ask: (taker: Account) => takeShare(model, { taker, target: account }, activePositionsOf(model, account)) };
-    askInTurn(model, lines.get(account.pool) ?? [], { isNeeded, ...(changes.partialBackstops ? inParts(model, account) : whole) });
+    askInTurn(model, lines.get(account.pool) ?? [], {
+      isNeeded,
+      ...(changes.partialBackstops ? inParts(model, { target: account, isOverdue }) : whole),
+    });
     const [largest] = activePositionsOf(model, account)
       .map((position) => ({ contract: position.contract, margin: forcedMarginOf(account, position) }))
       .filter(({ margin }) => margin > 0n)
@@ -114,7 +119,7 @@ function chooseForced(model: Model): readonly Queued[] {
 const isLarge = (account: Account): boolean => amounts.rulesOf(account) !== undefined || account.positions.length >= 16;
 
 /** X153. A backstop that takes 0 stays in the line. */
-function inParts(model: Model, target: Account): Omit<Asking, "isNeeded"> {
+function inParts(model: Model, { target, isOverdue = false }: Omit<Parties, "taker">): Omit<Asking, "isNeeded"> {
   let relieving: readonly Contract[] | undefined;
   const ask = (taker: Account): Taken => {
     let positions = activePositionsOf(model, target);
@@ -124,7 +129,7 @@ function inParts(model: Model, target: Account): Omit<Asking, "isNeeded"> {
     }
     positions = fitting(model, taker, positions);
     if (positions.length === 0 || taker === target) return 0n;
-    const taken = takeShare(model, { taker, target }, positions);
+    const taken = takeShare(model, { taker, target, isOverdue }, positions);
     return typeof taken === "string" && isLarge(target) ? 0n : taken;
   };
   return { hasSeries: false, ask };
@@ -192,12 +197,22 @@ function buyFromFund(model: Model, backstop: Account, contract: Contract): Taken
   return taken;
 }
 
-function takeShare(model: Model, parties: { readonly taker: Account; readonly target: Account }, positions: readonly Position[]): Taken {
+function takeShare(model: Model, parties: Parties, positions: readonly Position[]): Taken {
   const { taker, target } = parties;
   const need = amounts.initialOf(
     amounts.withoutOrders(amounts.rulesOf(target) && amounts.rulesOf(taker) ? target : { ...target, positions }),
   );
-  const share = min(MILLION, (taker.offer * MILLION) / amounts.notionalOf(positions), (freeMarginOf(taker) * MILLION) / need);
+  const [value, maintenance] = [amounts.notionalOf(positions), amounts.maintenanceOf(target)];
+  const restoring = max(
+    (3n * MILLION * (maintenance - equityOf(target))) / maintenance + 20_000n,
+    (2_000n * target.pool.unit * MILLION) / value,
+  );
+  const share = min(
+    MILLION,
+    (taker.offer * MILLION) / value,
+    (freeMarginOf(taker) * MILLION) / need,
+    parties.isOverdue ? restoring : MILLION,
+  );
   let taken = takeOver(model, parties, share, positions);
   for (const divisor of model.context.changes.partialBackstops ? [2n, 4n, 8n] : []) {
     if (taken === "marginTooLow" || taken === "notOpenToTakeover") taken = takeOver(model, parties, share / divisor, positions);

@@ -15,25 +15,34 @@ interface Part {
   readonly lots: bigint;
 }
 
-export const isOpenToTakeover = (model: Model, account: Account): boolean =>
-  3n * equityOf(account) < 2n * maintenanceOf(account) && amounts.activePositionsOf(model, account).length > 0;
+/** X157: `isOverdue` only for standing offers. */
+export interface Parties {
+  readonly taker: Account;
+  readonly target: Account;
+  readonly isOverdue?: boolean;
+}
+
+export const isOpenToTakeover = (model: Model, account: Account, isOverdue = false): boolean =>
+  (isOverdue ? amounts.isBelowMaintenance(account) : 3n * equityOf(account) < 2n * maintenanceOf(account)) &&
+  amounts.activePositionsOf(model, account).length > 0;
 
 export function takeOver(
   model: Model,
-  { taker, target }: { readonly taker: Account; readonly target: Account },
+  { taker, target, isOverdue }: Parties,
   share: bigint,
   positions = amounts.activePositionsOf(model, target),
 ): Taken {
   const { pool } = target;
   if (taker === target) return "sameSubaccount";
   if (taker.pool !== pool) return "wrongAsset";
-  if (!isOpenToTakeover(model, target)) return "notOpenToTakeover";
+  if (!isOpenToTakeover(model, target, isOverdue)) return "notOpenToTakeover";
   const parts = positions.map(({ contract, size }) => ({ contract, lots: (size * share) / MILLION })).filter(({ lots }) => lots !== 0n);
   const value = sum(parts, ({ contract, lots }) => abs(lots) * amounts.lotNotionalOf(contract));
   if (share < MILLION && value < 1_000n * pool.unit) return "badShare";
   const rest = parts.reduce((account, { contract, lots }) => withLots(account, contract, -lots), target);
   if (amounts.rulesOf(target) !== undefined && maintenanceOf(rest) >= maintenanceOf(target)) return "notOpenToTakeover";
-  const equity = (equityOf(target) * (maintenanceOf(target) - maintenanceOf(rest))) / maintenanceOf(target);
+  const relief = maintenanceOf(target) - maintenanceOf(rest);
+  const equity = isOpenToTakeover(model, target) ? (equityOf(target) * relief) / maintenanceOf(target) : (2n * relief) / 3n;
   const refusal = findRefusal(model, taker, parts, equity);
   if (refusal !== undefined) return refusal;
   model.reach(share < MILLION ? "X44 a share" : "X44 everything");
