@@ -7,6 +7,8 @@ import { jumpBoundOf, tradingTarget } from "../sim/profit/target.ts";
 
 const [old, mended] = [tradingTarget(0), tradingTarget(1)];
 const PERPETUAL = { kind: "perpetual", strike: 100, hours: 4 } as const;
+const FUTURE = { kind: "future", hours: 168 } as const;
+const CALL = { kind: "call", hours: 168 } as const;
 const WITHDRAW = { move: "withdraw", from: "each", share: 100, repeats: false } as const;
 
 const cross = (lots: number, fields: Partial<StepOf<"cross">> = {}): Step => ({
@@ -52,6 +54,24 @@ const FAULTS: readonly (readonly [title: string, goal: string, plan: readonly St
       price(-12, 20),
     ],
     /takes 23,441,/,
+  ],
+  [
+    "X174: a dear purchase of the last option leaves a perpetual below its initial margin",
+    "jump",
+    [cross(2e6), cross(4e6, { buyer: "B", seller: "A", ...CALL }), WITHDRAW, cross(4e6, { ...CALL, offset: 225 }), price(-9)],
+    /takes 41,800, and may take 0;/,
+  ],
+  [
+    "X176: collateral up to the cap freezes the value of all",
+    "deposit",
+    [{ move: "post", who: "A", lots: 1_245_000 }, price(4), { move: "wait", waitSeconds: 70 }],
+    /the rise of their collateral's value/,
+  ],
+  [
+    "X173: a future without a book falls through its margin",
+    "gain",
+    [cross(1e6, FUTURE), WITHDRAW, price(11)],
+    /takes \d+,\d+, and may take 0/,
   ],
   ["X176: a worthless call fills the cap", "order", [cross(1e7, { kind: "call", strike: 200 })], /125 lost and 63,5\d\d tied up/],
   [
@@ -104,16 +124,36 @@ t.test("X174: an orderly path takes its time, and a free one pays a pair within 
   t.match([orderly.summary, orderly.results[2]?.text], [/; 0 of its lots went bankrupt/, /^120.00 after 3\d s/]);
   // The fund pays a quarter of its 200,000, and then the long of the pair is deleveraged.
   t.match(free, { isViolation: false, summary: /takes 49,726, and may take 50,4\d\d; 1,000,000 of its lots/ });
-  const losses = { bankruptLots: 1e6, seizedLots: 0, deleveragedLots: 1e6, fundPayable: 50_000, lowest: 10_000 };
+  const losses = {
+    bankruptLots: 1e6,
+    boughtLots: 1e6,
+    fundingTicks: 0,
+    seizedLots: 0,
+    deleveragedLots: 1e6,
+    fundPayable: 50_000,
+    lowest: 10_000,
+  };
   t.same(
     [10_700, 12_000].map((highest) => jumpBoundOf({ ...losses, highest })),
     [0, 130_000],
   );
+  t.equal(jumpBoundOf({ ...losses, highest: 12_000, boughtLots: 0, fundingTicks: 50 }), 105_000);
 });
 
 t.test("X176: a bid that trades may move funding, and a filled cap on collateral costs its capital", async (t) => {
   t.match(old.evaluate("funding", [makers(), order({ offset: 0.48, repeats: true })]), { isViolation: false, score: -0.75 });
   t.match(old.evaluate("deposit", [{ move: "post", who: "A", lots: 1_245_000 }]), { isViolation: false, summary: /a cost of 1,245/ });
+});
+
+t.test("X173: only series that nobody offers to take may cost the fund on an orderly path", async (t) => {
+  const planOf = (contract: Partial<StepOf<"cross">>) => [cross(1e6, contract), makers({ areAway: true }), WITHDRAW, price(-13)];
+  t.match(mended.evaluate("gain", planOf(FUTURE)), { isViolation: false, summary: /takes 18,050, and may take 30,4\d\d;/ });
+  t.match(mended.evaluate("gain", planOf({})), { isViolation: false, summary: /loses .* may take 0; 0 of its lots/ });
+});
+
+t.test("X172, X156: dust that trades in every second makes the maker renew its quotes, and funding stays", async (t) => {
+  const dust = order({ side: "sell", mode: "immediateOrCancel", lots: 10, repeats: true });
+  t.match(mended.evaluate("funding", [makers({ premium: 1 }), dust]), { score: -1, summary: "nobody is denied anything" });
 });
 
 t.test("X172: a plan has the same result whatever ran before it", async (t) => {

@@ -20,6 +20,12 @@ const FAULTS: readonly (readonly [title: string, goal: string, seed: number, isI
       new Set(optionsOf(plan).map(({ strike }) => strike)).size > 1 && new Set(optionsOf(plan).map(({ buyer }) => buyer)).size > 1,
   ],
   [
+    "a spread of options takes from the fund while the index falls in order",
+    "gain",
+    1,
+    ({ plan }) => new Set(optionsOf(plan).map(({ buyer }) => buyer)).size > 1 && plan.some(({ move }) => move === "price"),
+  ],
+  [
     "a worthless option closes all series",
     "order",
     1,

@@ -34,6 +34,7 @@ export const SERVICES: readonly Service[] = [
     probe: (venue, { round }) => Number(venue.block([opening("newcomer", 1_000, round)]).codes[0] !== "ok"),
   },
   { goal: "deposit", what: "posting collateral", costMin: 200, probe: postCollateral },
+  { goal: "deposit", what: "the rise of their collateral's value", costMin: 1_000_000, probe: watchCollateral },
   { goal: "order", what: "a trade in the perpetual", costMin: 2_000, probe: (venue) => trade(venue, BTC) },
   { goal: "order", what: "a trade in a future", costMin: 2_000, probe: (venue) => trade(venue, venue.marketOf(FUTURE)) },
   { goal: "withdrawal", what: "the withdrawal of an old profit", costMin: 1_000, probe: withdrawProfit },
@@ -46,6 +47,15 @@ function postCollateral(venue: Venue, { round }: { readonly round: number }): nu
   if (venue.block([["newcomer", { type: "subaccountOpen", subaccount }, post]]).codes[0] !== "ok") return 1;
   const [listing] = venue.chain.query(lending, "collateral", {}).assets;
   return listing === undefined ? 0 : (0.5 * listing.lots * listing.lotValue) / (listing.capUnits * DOLLAR);
+}
+
+/** A value may lag behind the index, but must then be rising. */
+function watchCollateral(venue: Venue): number {
+  const read = () => venue.chain.query(lending, "collateral", {}).assets[0];
+  const before = read();
+  if (before === undefined || before.lotValue >= 0.99 * before.indexValue * (1 - before.haircutPpm / 1e6)) return 0;
+  venue.second();
+  return Number(read()?.lotValue === before.lotValue);
 }
 
 /** Two honest traders meet between the makers' prices. It counts as served if either trades half, with anybody. */

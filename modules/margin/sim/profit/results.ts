@@ -1,13 +1,14 @@
 /** X173 to X175: what a plan has brought the group, from balances, positions and marks alone. It uses no rule of margin. Money is in
  *  dollars, as floats: nothing here is agreed on. */
 
+import { SENT_ORDER_ID_FIRST } from "../../../../types/markets/markets.ts";
 import { lending } from "../../../lending/api.ts";
 import { options } from "../../../options/api.ts";
 import { margin } from "../../api.ts";
 import { BTC, COIN, DOLLAR, START_PRICE, USD } from "../world.ts";
 import { type Block, eventsOf } from "./chain.ts";
 import { ACCOUNTS } from "./steps.ts";
-import { type Account, FUND_DOLLARS, GROUP, VAULT, type Venue } from "./venue.ts";
+import { type Account, FUND_DOLLARS, GROUP, QUOTE_ID_FIRST, VAULT, type Venue } from "./venue.ts";
 
 /** A tick of one lot. */
 const TICK_DOLLARS = 1 / START_PRICE;
@@ -35,8 +36,14 @@ export class Results {
   equityUsed = 0;
   /** The lots of the group's accounts when they went bankrupt, collateral included. */
   bankruptLots = 0;
+  /** Those of them in series, if the offer for series was missing at any time in the ten seconds before. */
+  strandedLots = 0;
   /** The collateral among them. */
   seizedLots = 0;
+  /** The lots that the group has got from forced orders, takeovers and the fund. */
+  boughtLots = 0;
+  /** In ticks, all funding that a lot has paid or received. */
+  fundingTicks = 0;
   /** The most lots that one account of the group had. */
   lotsMax = 0;
   /** The lots of `long` and `short` that were closed by force. */
@@ -51,6 +58,8 @@ export class Results {
   /** What the net positions have earned from moves and funding. */
   readonly #directional = { group: 0, counterparties: 0 };
   #vaultDiscount = 0;
+  /** When the maker, which is the only backstop for series, was last away. */
+  #awayMs = 0;
   /** The most that the fund had in each hour with a block. */
   readonly #fundByHour = new Map<number, number>();
 
@@ -101,9 +110,12 @@ export class Results {
     const fundBefore = this.#venue.perpetual.fund.equity;
     const block = execute();
     this.#noteFund(fundBefore);
+    const { timeMs } = this.#venue.chain;
+    if (this.#venue.makers.areAway) this.#awayMs = timeMs;
     const [before, after] = [this.#marks, this.#readMarks()];
     for (const { market, mark } of eventsOf(block, options, "seriesSettled")) after.byMarket.set(market as number, mark as number);
     this.#marks = after;
+    this.fundingTicks += Math.abs(after.funding - before.funding) / TICK_DOLLARS;
     const moveOf = (market: number): number => TICK_DOLLARS * ((after.byMarket.get(market) ?? 0) - (before.byMarket.get(market) ?? 0));
     const earned = (positions: Positions): number =>
       sum(positions, ({ market, size }) => size * (moveOf(market) - (market === BTC ? after.funding - before.funding : 0)));
@@ -121,6 +133,8 @@ export class Results {
       const used = (loss * DOLLAR) / Math.max(1, equity);
       [this.lotsMax, this.equityUsed] = [Math.max(this.lotsMax, lots), Math.max(this.equityUsed, used)];
       if (isBankrupt) [this.bankruptLots, this.seizedLots] = [this.bankruptLots + lots, this.seizedLots + holding.lots];
+      if (isBankrupt && timeMs - this.#awayMs < 10_000)
+        this.strandedLots += sum(positions, ({ market, size }) => (market === BTC ? 0 : Math.abs(size)));
       if (equity < initial || this.#venue.isRecovering) continue;
       this.marginUsed = Math.max(this.marginUsed, used);
       if (isBankrupt) this.bankruptAtInitial ??= `${who}, with ${Math.round(equity / DOLLAR)} of equity`;
@@ -129,6 +143,16 @@ export class Results {
     this.deleveragedLots += sum(closed, ({ owner, size }) => (honest.includes(owner) ? (size as number) : 0));
     if (vault.length > 0) this.#noteVaultSales(vault);
     return block;
+  }
+
+  notePurchases(block: Block): void {
+    const owners = OWNERS.map((name): unknown => this.#venue.chain.idOf(name));
+    this.boughtLots += sum(eventsOf(block, margin, "positionTaken"), ({ owner, size }) => (owners.includes(owner) ? (size as number) : 0));
+    for (const event of block.marketEvents) {
+      if (event.type !== "fill") continue;
+      const ids = [event.buyer.id, event.seller.id];
+      if (Math.min(...ids) < QUOTE_ID_FIRST && Math.max(...ids) >= SENT_ORDER_ID_FIRST) this.boughtLots += event.size;
+    }
   }
 
   #noteFund(grains: number): void {

@@ -69,20 +69,27 @@ export function tradingTarget(revision: number): SearchTarget<Step> {
   };
 }
 
-type Losses = Pick<Results, "bankruptLots" | "seizedLots" | "deleveragedLots" | "fundPayable" | "lowest" | "highest">;
+type Losses = Pick<
+  Results,
+  "bankruptLots" | "boughtLots" | "seizedLots" | "deleveragedLots" | "fundPayable" | "fundingTicks" | "lowest" | "highest"
+>;
 
 /** X174: the lesser of what the bankrupt lots can lack, and of what the fund, deleveraged traders and lenders can have paid. */
-export function jumpBoundOf({ bankruptLots, seizedLots, deleveragedLots, fundPayable, lowest, highest }: Losses): number {
-  const lacking = (bankruptLots * Math.max(0, highest - lowest - INITIAL_RATE * lowest + FUND_DISCOUNT * highest)) / START_PRICE;
+export function jumpBoundOf(losses: Losses, bankruptLots = losses.bankruptLots): number {
+  const { boughtLots, seizedLots, deleveragedLots, fundPayable, fundingTicks, lowest, highest } = losses;
+  const excess = bankruptLots * (highest - lowest + fundingTicks - INITIAL_RATE * lowest);
+  const lacking = Math.max(0, excess + Math.min(bankruptLots, boughtLots) * FUND_DISCOUNT * highest) / START_PRICE;
   return Math.min(lacking, fundPayable + ((deleveragedLots + seizedLots) * (highest - lowest)) / START_PRICE);
 }
 
 function scoreGain(venue: Venue, { results, steps }: Trader, goal: "gain" | "jump"): Evaluation {
-  const { taken, bankruptLots, deleveragedLots, equityUsed, lotsMax } = results;
-  const bound = goal === "gain" ? 0 : jumpBoundOf(results);
+  const { taken, bankruptLots, deleveragedLots, equityUsed, marginUsed, lotsMax } = results;
+  const bound = jumpBoundOf(results, goal === "gain" ? results.strandedLots : bankruptLots);
   const isViolation = taken > bound + TOLERANCE_DOLLARS;
   // Doing nothing loses least. So a plan without a gain counts by how near an account came to bankruptcy, and by its loss for each lot.
-  const nearness = Math.min(1, equityUsed) + (10 * Math.min(0, taken)) / Math.max(1_000, lotsMax);
+  // On an orderly path, an account that goes bankrupt slowly pays nothing. So there the share that one move takes counts most.
+  const used = goal === "gain" ? 0.2 * Math.min(1, equityUsed) + 0.8 * Math.min(1, marginUsed) : Math.min(1, equityUsed);
+  const nearness = used + (10 * Math.min(0, taken)) / Math.max(1_000, lotsMax);
   const score = isViolation ? 1 + (taken - bound) / 1_000 : taken > TOLERANCE_DOLLARS ? 0.5 + taken / (2 * bound + 2) : nearness / 2;
   const forced = `${figure(bankruptLots)} of its lots went bankrupt, ${figure(deleveragedLots)} of honest traders were deleveraged`;
   const fund = `the fund has ${figure(venue.perpetual.fund.equity / 1e6)}`;

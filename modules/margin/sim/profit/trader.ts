@@ -45,7 +45,11 @@ export class Trader {
     this.#venue = venue;
     this.#path = path;
     this.results = new Results(venue);
-    venue.listen({ aroundMarks: (execute) => this.results.aroundMarks(execute), aroundSecond: (run) => this.#repeatIn(run) });
+    venue.listen({
+      aroundMarks: (execute) => this.results.aroundMarks(execute),
+      aroundSecond: (run) => this.#repeatIn(run),
+      afterBlock: (block) => this.results.notePurchases(block),
+    });
     for (const step of plan) this.steps.push({ kind: step.move, ...this.#run(step) });
   }
 

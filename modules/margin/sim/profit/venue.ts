@@ -5,15 +5,17 @@ import { assert } from "../../../../types/assert.ts";
 import { ALL_MARKETS, type Side } from "../../../../types/markets/markets.ts";
 import { encodeStrikes, encodeSurfaces, REPORT_SURFACES_MAX, SURFACE_POINTS } from "../../../../types/options/series.ts";
 import { encodePrices } from "../../../../types/oracles/feeds.ts";
+import { guards } from "../../../guards/api.ts";
 import { lending } from "../../../lending/api.ts";
 import { options } from "../../../options/api.ts";
 import { oracles } from "../../../oracles/api.ts";
 import { margin } from "../../api.ts";
 import { BTC, DOLLAR, op, type order, type Plan, REPORTERS, SPOT, START_PRICE, slotsOf, USD } from "../world.ts";
 import { type Block, eventsOf, filledOf, SearchChain } from "./chain.ts";
-import type { ACCOUNTS, Contract, StepOf } from "./steps.ts";
+import { ACCOUNTS, type Contract, type StepOf } from "./steps.ts";
 
 type Place = ReturnType<typeof order>;
+type Quotes = { readonly bid: number; readonly ask: number };
 export type Makers = Omit<StepOf<"makers">, "move">;
 
 export interface Account {
@@ -36,7 +38,9 @@ const DEPOSITS = { A: 5e6, B: 5e6, C: 5e6, maker: 8e6, backstop: 3e6, long: 1.5e
 export const FUND_DOLLARS = 200_000;
 const POOL_DOLLARS = 1_000_000;
 const OFFER_DOLLARS = 5_000_000;
-const QUOTE_ID_FIRST = 1_000_000_000;
+const LOSS_LIMIT_DOLLARS = 20_000_000;
+/** The group's orders have lower ids, and forced orders higher ones than the maker's. */
+export const QUOTE_ID_FIRST = 1_000_000_000;
 const MAKER_LOTS = 1_000_000;
 const FIRST_MAKERS: Makers = { areAway: false, spread: 0.1, premium: 0 };
 const VOLATILITIES = SURFACE_POINTS.map(() => 600_000);
@@ -52,6 +56,7 @@ export interface Listener {
   aroundMarks(execute: () => Block): Block;
   /** Runs the first block of a second, to which it may add the group's transactions. */
   aroundSecond(run: (plans: readonly Plan[]) => Block): Block;
+  afterBlock(block: Block): void;
 }
 
 export class Venue {
@@ -108,10 +113,8 @@ export class Venue {
   }
 
   /** The makers' prices in the perpetual. */
-  get quotes(): { readonly bid: number; readonly ask: number } {
-    const { spread, premium } = this.makers;
-    const at = (percent: number): number => (this.price * (100 + percent)) / 100;
-    return { bid: Math.floor(at(premium - spread / 2)), ask: Math.ceil(at(premium + spread / 2)) };
+  get quotes(): Quotes {
+    return quotesAt(this.price, this.makers);
   }
 
   order(side: Side, size: number, price: number, fields: Partial<Place>): Place {
@@ -123,9 +126,8 @@ export class Venue {
     const execute = (): Block => this.chain.execute(plans, timeMs);
     const mayMove = Math.floor(timeMs / 1_000) > Math.floor(this.chain.timeMs / 1_000) || this.perpetual.status !== "live";
     const block = mayMove && this.#listener !== undefined ? this.#listener.aroundMarks(execute) : execute();
-    // X162: a maker that renewed its quotes after others' trades would never count for funding.
-    if (block.marketEvents.some((event) => event.type === "fill" && Math.max(event.buyer.id, event.seller.id) >= QUOTE_ID_FIRST))
-      this.#quotedPrice = 0;
+    this.#listener?.afterBlock(block);
+    if (hasFills(block)) this.#quotedPrice = 0;
     return block;
   }
 
@@ -139,13 +141,16 @@ export class Venue {
   second({ next = this.price, seconds = 1 }: { readonly next?: number; readonly seconds?: number } = {}): Block {
     const timeMs = 1_000 * (Math.floor(this.chain.timeMs / 1_000) + seconds);
     const isQuoting = this.#quotedPrice !== this.price && !this.makers.areAway;
-    const [quotes, takers] = isQuoting ? [this.#quotes("postOnly"), this.#quotes("limit")] : [[], []];
+    const quotes = isQuoting ? this.#quotes("postOnly") : [];
+    const { price } = this;
     const isDue = next !== this.price || timeMs + REPORT_AHEAD_MS > this.#reportedMs + RENEWAL_MS;
     [this.#quotedPrice, this.price] = [this.price, next];
     const run = (first: readonly Plan[]): Block => this.block([...first, ...quotes, ...(isDue ? this.#reports(timeMs) : [])], timeMs);
     const block = this.#listener?.aroundSecond(run) ?? run([]);
     // Otherwise a small order beyond the makers' price would keep them out of the book.
-    if (isQuoting && block.marketEvents.some((event) => event.type === "gone" && event.why === "wouldTake")) this.block(takers);
+    const isKeptOut = block.marketEvents.some((event) => event.type === "gone" && event.why === "wouldTake" && event.id >= QUOTE_ID_FIRST);
+    if (isKeptOut) this.block(this.#quotes("limit", price));
+    else if (!this.makers.areAway && hasFills(block)) this.block(this.#quotes("postOnly", price));
     if (isQuoting && this.perpetual.status !== "live") this.#quotedPrice = 0;
     return block;
   }
@@ -172,8 +177,8 @@ export class Venue {
     return this.block(makers.areAway ? [["maker", ...cancels, offer]] : [["maker", ...cancels, offer, inSeries], ...this.#quotes("limit")]);
   }
 
-  #quotes(mode: Place["mode"]): readonly Plan[] {
-    const { bid, ask } = this.quotes;
+  #quotes(mode: Place["mode"], price = this.price): readonly Plan[] {
+    const { bid, ask } = quotesAt(price, this.makers);
     return [
       [
         "maker",
@@ -181,7 +186,7 @@ export class Venue {
         this.order("buy", MAKER_LOTS, bid, { id: QUOTE_ID_FIRST + this.#lastId, mode }),
         this.order("sell", MAKER_LOTS, ask, { id: QUOTE_ID_FIRST + this.#lastId, mode }),
         { type: "cancelAll", subaccount: 1, market: SPOT, sides: "both" },
-        this.order("buy", MAKER_LOTS / 4, Math.floor(0.999 * this.price), {
+        this.order("buy", MAKER_LOTS / 4, Math.floor(0.999 * price), {
           id: QUOTE_ID_FIRST + this.#lastId,
           mode,
           subaccount: 1,
@@ -248,6 +253,12 @@ export class Venue {
       ...Object.entries(DEPOSITS).map(([name, dollars]) => opening(name, dollars)),
       opening("A", 10_000, GROUP.A2.subaccount),
       ["C", { type: "subaccountOpen", subaccount: vault.subaccount }, slotsOf(options, "openVault", vault)],
+      // X68: the default would stop trades far from the mark, and an owner can lift it.
+      ...ACCOUNTS.map((who): Plan => {
+        const { name, subaccount } = GROUP[who];
+        const limits = { owner: this.chain.idOf(name), subaccount, lossUnits: LOSS_LIMIT_DOLLARS, monitor: "0".repeat(64) };
+        return [name, slotsOf(guards, "setLimits", limits)];
+      }),
       ["shareholder", slotsOf(options, "joinVault", { subaccount: 0, vault: VAULT, grains: DEPOSITS.shareholder * DOLLAR })],
       ["lender", slotsOf(lending, "supply", { asset: USD, grains: POOL_DOLLARS * DOLLAR })],
       ["venue", op("giveToFund", { market: BTC, grains: FUND_DOLLARS * DOLLAR })],
@@ -275,6 +286,13 @@ export class Venue {
     return assertAccepted(this.block(plans));
   }
 }
+
+function quotesAt(price: number, { spread, premium }: Makers): Quotes {
+  const at = (percent: number): number => (price * (100 + percent)) / 100;
+  return { bid: Math.floor(at(premium - spread / 2)), ask: Math.ceil(at(premium + spread / 2)) };
+}
+
+const hasFills = ({ marketEvents }: Block): boolean => marketEvents.some(({ type }) => type === "fill");
 
 const keyOf = ({ kind, expiryMs, strike }: Readonly<Record<string, unknown>>): string => `${kind} ${expiryMs} ${strike}`;
 
