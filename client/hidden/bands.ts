@@ -11,7 +11,7 @@ import { bandOf, type HiddenContext, type HiddenOptions, type OwnState, type Poo
 import { requireBand } from "./deals.ts";
 import { renewalOf, takeoverOf } from "./operations.ts";
 import type { OpenedPosition, ProvenMember } from "./proven.ts";
-import { advanceOf, offerFor, worthTaking } from "./takeovers.ts";
+import { advanceOf, offerFor, takerBandOf, worthTaking } from "./takeovers.ts";
 import { priceOfValue, type StoredMember } from "./views.ts";
 import { leastEquity } from "./wallet.ts";
 
@@ -110,7 +110,13 @@ function sendTakeover(
     const { state, opened } = read;
     const { stored, market } = state;
     if (state.member.status !== "free") throw refusal("lapsed");
-    const [band, valuation] = [bandOf(state, rate), read.valuation ?? stored];
+    if (!stored.hasIndex && (await context.version()) > 1) throw refusal("paused", "Nobody takes over while the index is not valid.");
+    const [band, valuation] = [bandFor(read, rate), read.valuation ?? stored];
+    if (band === undefined)
+      throw refusal(
+        "badBand",
+        "The pool is held too far from the market's price for this rate. Name a higher one, or wait for the wind-up.",
+      );
     const named = opened.filter(({ owner }) => owners?.includes(owner)).map((position) => offerFor(position, valuation));
     const taken = owners === undefined ? chosenOf(read, { band, advanceMax }) : named;
     if (owners !== undefined && (taken.length !== owners.length || taken.length > TAKEOVER_POSITIONS_MAX)) throw refusal("notOpened");
@@ -183,7 +189,8 @@ async function act(
   }
   if (takes !== true) return undefined;
   const read = await readTakeovers(context, state);
-  if (chosenOf(read, { band: bandOf(state, fixed), ...budget }).length === 0) return undefined;
+  const band = bandFor(read, fixed);
+  if (band === undefined || chosenOf(read, { band, ...budget }).length === 0) return undefined;
   const { height, positions, advanced } = await sendTakeover(context, read, { rate: fixed, ...budget, how: { signal } });
   budget.advanceMax -= advanced;
   return { type: "taken", height, positions };
@@ -210,6 +217,9 @@ async function readTakeovers(context: HiddenContext, state: FundedState): Promis
   const [opened, valuation] = await Promise.all([context.proven.opened(state.report), marketValuationOf(context, state)]);
   return { state, valuation, opened: opened.filter(({ owner }) => owner !== state.wallet.owner) };
 }
+
+const bandFor = ({ state, valuation }: Takeovers, rate: string | undefined): Band | undefined =>
+  takerBandOf(bandOf(state, rate), valuation ?? state.stored, { isRateNamed: rate !== undefined });
 
 function chosenOf({ state, valuation, opened }: Takeovers, { band, advanceMax }: { band: Band; advanceMax: bigint }): TakenPosition[] {
   return valuation === undefined ? [] : worthTaking({ valuation, opened, held: state.wallet.held, band, advanceMax });

@@ -2,7 +2,16 @@
 
 import type { Holdings } from "../../crypto/hidden/prove.ts";
 import { changeOf, type TakenPosition } from "../../types/hidden/lists.ts";
-import { type Band, edgesOf, TAKEOVER_POSITIONS_MAX, takeoverPriceOf, type Valuation } from "../../types/hidden/terms.ts";
+import {
+  BAND_RATES,
+  type Band,
+  edgesOf,
+  isNearEdge,
+  PERCENT,
+  TAKEOVER_POSITIONS_MAX,
+  takeoverPriceOf,
+  type Valuation,
+} from "../../types/hidden/terms.ts";
 import type { OpenedPosition } from "./proven.ts";
 import { equityAt, leastEquity, withChange } from "./wallet.ts";
 
@@ -31,6 +40,13 @@ export const offerFor = (position: OpenedPosition, valuation: Valuation): TakenP
   lots: position.lots,
   price: offeredPriceOf(position, valuation),
 });
+
+/** HO40: this band, or unless `isRateNamed` the next wider one, that has the market's value well inside, also after a move of 1 %. */
+export function takerBandOf(band: Band, valuation: Valuation, { isRateNamed }: { readonly isRateNamed: boolean }): Band | undefined {
+  return BAND_RATES.filter((rate) => (isRateNamed ? rate === band.rate : rate >= band.rate))
+    .map((rate) => ({ ...band, rate }))
+    .find((each) => !isNearEdge(edgesOf(each), valuation, PERCENT.lapse + PERCENT.centre));
+}
 
 /** What these positions cost beyond the market's value. */
 export const advanceOf = (positions: readonly TakenPosition[], { value }: Valuation): bigint =>

@@ -63,6 +63,7 @@ const secondVersion = defineModule({
   },
   errors: {
     ...FIRST_VERSION.errors,
+    badBand: `${FIRST_VERSION.errors.badBand} In a held pool, a taker's band must also reach 4 % beyond the market's price.`,
     needsKey: "A program or another chain cannot deposit, since only a transaction of its own can withdraw.",
   },
 });

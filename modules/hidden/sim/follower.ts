@@ -105,7 +105,7 @@ export class HiddenFollower implements Follower {
     for (const [pool, plain] of this.#pools) {
       const row = live.get({ pool });
       // Version 1 has no target.
-      if (row !== undefined) plain.hold = row.target > 0 ? row : undefined;
+      if (row !== undefined) [plain.hold, plain.isFirstVersion] = [row.target > 0 ? row : undefined, row.target === undefined];
       plain.isLate = disputeTimeOf(clock) - (plain.hold?.sinceMs ?? 0) >= patienceMs;
     }
   }

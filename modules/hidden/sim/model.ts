@@ -52,6 +52,7 @@ export class PlainPool {
   readonly claims = new PlainClaims();
   /** HO34: as the pool's last block has left it. */
   hold: HoldRecord | undefined;
+  isFirstVersion = true;
   /** The accounts that lapsed only for the wind-up, and the prices of `closedApart`. */
   readonly #lapsedLate = new Set<string>();
   readonly #closedAt = new Map<string, number>();
@@ -258,15 +259,14 @@ export class PlainPool {
     const loss = (account.size > 0n ? 1 : -1) * (market.value - price);
     check(account.status === "opened" && loss <= percent(pool, 2) && !isBeyond(closing, price), `PM4: a takeover at ${price}`);
     check(this.hold?.isWindingUp !== true, "HO36: a takeover during a wind-up");
+    const band = slowBandOf(around);
+    const isBacked = pool.hasIndex && Math.min(market.value - band.low, band.high - market.value) > percent(pool, 4);
+    check(isBacked || this.isFirstVersion, "HO40: a taker has not shown that it is solvent at the market's price");
     if (isBeyond(closing, market.value)) this.claims.checkDebtor(closing, market, price);
     else check(closing.price === price, "HO35: an owner inside its band is charged more than the taker pays");
     this.claims.endStep();
     this.#closedAt.delete(owner);
-    Object.assign(taker, {
-      size: taker.size + account.size,
-      cash: taker.cash - account.size * BigInt(price),
-      band: slowBandOf(around),
-    });
+    Object.assign(taker, { size: taker.size + account.size, cash: taker.cash - account.size * BigInt(price), band });
     closeAt(account, closing.price);
   }
 }

@@ -85,6 +85,8 @@ export function take(context: HiddenContext, input: HiddenInput<"take">): Outcom
   const { key, pool, account } = member;
   const hold = holdOf(context, key.pool);
   if (hold?.isWindingUp === true) return "paused";
+  // HO40: a generous price moves the taker's cash to another account, as a withdrawal would.
+  if (!pool.hasIndex && !isFirstVersion(context)) return "paused";
   // HO35: while v is held, a takeover is priced by the market.
   const valuation = { value: hold?.target ?? pool.value, lotValue: pool.lotValue };
   const positions = decodePositions(input.positions) ?? [];
@@ -92,6 +94,7 @@ export function take(context: HiddenContext, input: HiddenInput<"take">): Outcom
   const refusal = positions.map((position) => refusalOf(context, key, { position, valuation })).find((each) => each !== undefined);
   if (refusal !== undefined) return refusal;
   if (!isBandValid(pool, input, slowToleranceOf(context, input))) return "badBand";
+  if (hold !== undefined && isNearEdge(edgesOf(input), valuation, PERCENT.lapse)) return "badBand";
   const change = changeOf(positions);
   const statement = bandStatementOf(context, member, input, { purpose: "takeover", change });
   const verdict = verify(context, { statement, proof: input.proof }, member, { isExempt: true });

@@ -133,6 +133,32 @@ t.test("HO35, HO37: a holder that is taken over pays the market's price too, onc
   );
 });
 
+/** Bob has lost on 1,000 lots, and pays 400 dollars for the one lot of his side account Carol. */
+function overpay(prepare) {
+  const run = open({ alice: 600, bob: 600, carol: 1, dave: 1 }, [
+    ["bob", "alice", 1_000, 50],
+    ["carol", "dave", 1, 10],
+  ]);
+  prepare(run);
+  const positions = [{ owner: idOf("carol"), lots: 1, price: 400 * DOLLAR }];
+  // Without a note the model does not expect the proof to hold.
+  const wide = run.world.send("bob", ["take", { ...run.of("bob").take(positions, 50), note: new Uint8Array(0) }]);
+  const narrow = run.world.send("bob", ["take", run.of("bob").take(positions, 10)]);
+  run.pass(20, 7_000);
+  for (const name of ["alice", "bob", "carol", "dave"]) run.leave(name);
+  return { wide, narrow, bob: run.gainOf("bob", "carol", "dave"), alice: run.gainOf("alice") };
+}
+
+t.test("HO40: a loser cannot move its collateral out by a takeover, while the pool is held or has no index", async (t) => {
+  const whileHeld = overpay(({ pass }) => pass(2, 7_000));
+  t.same(whileHeld, { wide: "badProof", narrow: "badBand", bob: -300, alice: 300 });
+  const withoutIndex = overpay(({ pass }) => {
+    pass(2, 9_300);
+    pass(7, 0);
+  });
+  t.same(withoutIndex, { wide: "paused", narrow: "paused", bob: -300, alice: 300 });
+});
+
 t.test(
   "HO34, HO36: steps from edge to edge do not put off a wind-up, nothing changes during it, and it ends without validators",
   async (t) => {

@@ -2,6 +2,7 @@
 
 import t from "tap";
 import { offeredPriceOf } from "../../../client/hidden/bands.ts";
+import { takerBandOf } from "../../../client/hidden/takeovers.ts";
 import { edgesOf, takeoverPriceOf } from "../../../types/hidden/terms.ts";
 
 const terms = { centre: 100_000, lotValue: 100_000, rate: 10 };
@@ -20,3 +21,15 @@ t.test("PM12: the price of a long and of a short brings a discount, and holds wh
     }
   }
 });
+
+t.test(
+  "HO40: a taker keeps its rate near the market's value, takes a higher one further away, and never changes a named one",
+  async (t) => {
+    const ratesAt = (isRateNamed: boolean) =>
+      [100_000, 96_000, 90_000, 70_000, 130_000, 60_000].map(
+        (value) => takerBandOf({ ...terms, lotValue: value }, at(value), { isRateNamed })?.rate,
+      );
+    t.strictSame(ratesAt(false), [10, 10, 20, 50, 50, undefined]);
+    t.strictSame(ratesAt(true), [10, 10, undefined, undefined, undefined, undefined]);
+  },
+);
