@@ -7,7 +7,9 @@ import { requestSigningBytes } from "../../crypto/validity/requests.ts";
 import { fromHex } from "../../types/bytes.ts";
 import { createBoundedMap } from "../../types/collections/bounded_map.ts";
 import { elementOfHex, isElement } from "../../types/validity/elements.ts";
+import { groupsOf, idsOfGroup } from "../../types/validity/groups.ts";
 import type { OperatorRequest, OperatorResponse, Refusal } from "../../types/validity/operator.ts";
+import { SHAPES } from "../../types/validity/shapes.ts";
 import type { AccountRecord } from "../../types/validity/validity.ts";
 import { pause } from "../events.ts";
 import { ClientError, orThrow } from "../modules/errors.ts";
@@ -102,7 +104,8 @@ async function serve(serving: Serving, { id, key, payees, sheet, owners }: Opera
   const ids = owners && (await Promise.all(owners.map((owner) => readId(serving, owner))));
   const responseOf = (result: OperatorResponse["result"]): OperatorResponse => ({ result, sheets: book.sheetsOf(id), ...(ids && { ids }) });
   const named = new Set([...payees, ...(sheet?.transfers.map(({ payee }) => payee) ?? [])]);
-  if ((await Promise.all([...named].map((payee) => canBePaid(serving, payee)))).includes(false)) return responseOf("payeeUnknown");
+  const refusal = await checkPayees(serving, named);
+  if (refusal !== undefined) return responseOf(refusal);
   if (!book.has(id)) return refused("exiting");
   return responseOf(sheet === undefined ? "ok" : book.accept(id, record, sheet, Date.now()));
 }
@@ -110,6 +113,16 @@ async function serve(serving: Serving, { id, key, payees, sheet, owners }: Opera
 async function readId(service: Service, owner: AccountRecord["owner"]): Promise<number> {
   const { scope } = service.book;
   return orThrow(await rawOf(service, scope).owners.get({ rollup: scope.rollup, owner }), READ).value?.id ?? 0;
+}
+
+/** ZK29: from version 2 on it reads whole groups, so that neither its reads nor its cache tell which member is paid. */
+async function checkPayees(serving: Serving, payees: ReadonlySet<number>): Promise<Refusal | undefined> {
+  const { version, shape: name } = serving.book.scope;
+  const shape = SHAPES[name];
+  const ids = version === 1 ? [...payees] : groupsOf(shape, payees).flatMap((group) => idsOfGroup(shape, group));
+  if (version !== 1 && ids.length > shape.places) return "badSheet";
+  const areOpen = await Promise.all(ids.map((id) => canBePaid(serving, id)));
+  return ids.some((id, at) => payees.has(id) && !areOpen[at]) ? "payeeUnknown" : undefined;
 }
 
 function canBePaid(serving: Serving, id: number): Promise<boolean> | boolean {

@@ -17,7 +17,7 @@ import { t } from "../../types/schema/index.ts";
 import { elementOfHex, hexOfElement, isElement, numberOfBytes } from "../../types/validity/elements.ts";
 import { groupsOf, idsOfGroup, placesFor } from "../../types/validity/groups.ts";
 import { EXPIRY_MARGIN_MS, KEPT_MAX, PENDING_MAX, type Refusal, type Sheet, sheetSchema } from "../../types/validity/operator.ts";
-import { SALT_BYTES, SHAPES } from "../../types/validity/shapes.ts";
+import { ID_MAX, SALT_BYTES, SHAPES } from "../../types/validity/shapes.ts";
 import type { AccountRecord } from "../../types/validity/validity.ts";
 import { inputError } from "../modules/errors.ts";
 import { randomBytes } from "./context.ts";
@@ -199,8 +199,11 @@ export class SheetBook {
   #cover(): Iterable<readonly number[]> {
     const [shape, ids, [payer = 0]] = [SHAPES[this.#scope.shape], [...this.#entries.keys()], this.#waiting.keys()];
     if (this.#scope.version === 1) return drawAccounts(ids);
-    const payees = this.#pending(payer)[0]?.transfers.map(({ payee }) => payee) ?? [];
-    const sheet = { key: this.#entries.get(payer)?.key ?? 0n, groups: groupsOf(shape, payees) };
+    const { transfers = [], withdrawal = 0n } = this.#pending(payer)[0] ?? {};
+    const payees = transfers.map(({ payee }) => payee);
+    // ZK21: a withdrawal is public, so it must not show the cover of an empty payment. No group has the number ID_MAX.
+    const groups = payees.length === 0 && withdrawal > 0n ? [ID_MAX] : groupsOf(shape, payees);
+    const sheet = { key: this.#entries.get(payer)?.key ?? 0n, groups };
     return [...groupsOf(shape, this.uncommitted), ...coverOrderOf(groupsOf(shape, ids), sheet)].map((group) => idsOfGroup(shape, group));
   }
 

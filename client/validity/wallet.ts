@@ -29,7 +29,7 @@ import {
 } from "./context.ts";
 import { askOperator, type OperatorChoice } from "./operator_link.ts";
 import { findPayees } from "./payees.ts";
-import type { Addition } from "./payments.ts";
+import { type Addition, awaitSettled, submit } from "./payments.ts";
 import { openPayout } from "./payouts.ts";
 
 /** A balance that the wallet has unmasked from a proven record. */
@@ -68,6 +68,7 @@ export type PrivateExit = { readonly showsKey: boolean } & (
 );
 
 export const OPERATOR_KEYS = [...CHOICE_KEYS, "operatorUrl"] as const;
+const COMMITMENT_WAIT_MS = 120_000;
 const EXIT_POLL_MS = { min: 200, max: 5_000 };
 
 export function balanceOf({ rollup, scope, units, record, height }: OwnAccount): PrivateBalance {
@@ -139,8 +140,11 @@ export async function exit(context: Context, request: RollupChoice & { readonly 
   const [{ client }, { signal }] = [context, request];
   const found = await findRollup(context, request);
   const { rollup, asset } = found;
-  if (!(await findOwn(context, found, signal)).record.isExiting)
+  const before = await findOwn(context, found, signal);
+  if (!before.record.isExiting) {
+    if (found.version > 1 && (await needsKey(context, before, signal))) await askForCommitment(context, found, signal);
     await client.send([rawOf(context, found).operations.exit({ rollup })], { signal });
+  }
   const leaving = await findOwn(context, found, signal);
   const willShowKey = await needsKey(context, leaving, signal);
   for (;;) {
@@ -155,6 +159,16 @@ export async function exit(context: Context, request: RollupChoice & { readonly 
   if (own.units > 0n) await openPayout(context, own.rollup, signal);
   const receipt = await client.send([claimOf(context, own, { showsKey })], { sealed: false, signal });
   return { stage: "exited", rollup, symbol: asset.symbol, amount: amountOf(asset, own.units), receipt, showsKey };
+}
+
+/** ZK28: an empty sheet has the operator name the account, which it never does once that is leaving. An exit goes on without it. */
+async function askForCommitment(context: Context, rollup: Rollup, signal: AbortSignal | undefined): Promise<void> {
+  try {
+    const payment = await submit(context, rollup, { transfers: [], withdrawal: 0n }, { signal });
+    await awaitSettled(context, rollup, payment, { signal, waitMs: COMMITMENT_WAIT_MS });
+  } catch (error) {
+    if (!(error instanceof ClientError)) throw error;
+  }
 }
 
 /** ZK16: only a proof that is as recent as the account's may say that it has no commitment. */

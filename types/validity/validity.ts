@@ -153,7 +153,9 @@ export const validity = defineModule({
   },
 });
 
-/** ZK18: the time between two proofs of a rollup. Retired ones that still hold money share the rate of one rollup. */
+/** ZK18: the time between two proofs of a rollup. Retired ones that still hold money share the rate of one rollup, and an empty one
+ *  shares it with all retired ones. */
 export function proofIntervalOf(everyMs: number, own: RollupRecord, listAll: () => readonly RollupRecord[]): number {
-  return own.isRetired ? everyMs * Math.max(1, listAll().filter(({ isRetired, escrow }) => isRetired && escrow > 0n).length) : everyMs;
+  if (!own.isRetired) return everyMs;
+  return everyMs * listAll().filter(({ isRetired, escrow }) => isRetired && (escrow > 0n || own.escrow === 0n)).length;
 }

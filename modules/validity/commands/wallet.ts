@@ -107,12 +107,16 @@ async function balance(asset: string | undefined, options: Options): Promise<voi
 }
 
 async function exit(asset: string | undefined, options: Options & { readonly wait?: true }): Promise<void> {
-  const result = await sent((await signerOf(options)).exit({ ...choiceOf(asset, options), wait: options.wait }));
+  const [wallet, choice] = [await signerOf(options), choiceOf(asset, options)];
+  let result = await sent(wallet.exit(choice));
+  // The warning comes before the wait, while the owner can still stop.
+  if (result.stage === "waiting" && result.showsKey)
+    warn("taking the money will publish your view key, and so all your past balances, since the account is one of version 1");
+  if (result.stage === "waiting" && options.wait === true) result = await sent(wallet.exit({ ...choice, wait: true }));
   if (result.stage === "exited") {
     const { receipt, ...fields } = result;
     return printReceipt(receipt, `left rollup ${result.rollup} with ${result.amount} ${result.symbol}`, options, fields);
   }
   const left = formatDuration(1_000 * Math.ceil(result.remainingMs / 1_000));
   printResult(result, { json: options.json, text: `The exit is requested. Run this again in ${left} to take the money.`, pipe: "text" });
-  if (result.showsKey) warn("that will publish your view key, and so all your past balances, since the account is one of version 1");
 }

@@ -119,7 +119,8 @@ function settleOf(context: Context, known: Balances) {
     const [{ version }, { isRetired }] = [context.api, record];
     if (isRetired && version === 1) return "rollupRetired";
     if (record.batches !== number - 1) return "staleBatch";
-    const sharing = isRetired ? tables.rollups.list({ limit: 100 }).entries.filter(({ value }) => value.isRetired && value.escrow) : [];
+    const retired = isRetired ? tables.rollups.list({ limit: 100 }).entries.filter(({ value }) => value.isRetired) : [];
+    const sharing = record.escrow ? retired.filter(({ value }) => value.escrow) : retired;
     const everyMs = parameters.proofEveryMs || (context.changes.listedProofs ? 1 : 0);
     if (record.triedAtMs > 0 && block.timeMs - record.triedAtMs < everyMs * (sharing.length || 1)) return "tooSoon";
     const rows = rowsIn(Buffer.from(batch), LIMITS[record.shape], version)?.map((row) => ({

@@ -204,6 +204,15 @@ export const MUTANTS: readonly Mutant[] = [
     what: "Each of a hundred retired rollups has as many proofs verified as one that runs.",
   },
   {
+    ...EXITS,
+    name: "empty-rollups-prove-apart",
+    rule: "ZK18",
+    file: "types/validity/validity.ts",
+    find: "(escrow > 0n || own.escrow === 0n)",
+    replace: "escrow > 0n",
+    what: "Retired rollups without money do not count, and each has its proofs verified all the same.",
+  },
+  {
     ...OPERATED,
     name: "old-accounts-get-no-commitment",
     rule: "ZK19",

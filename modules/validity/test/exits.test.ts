@@ -65,6 +65,19 @@ t.test("ZK18: retired rollups that hold money share the proofs of one", async (t
   t.same([settle(3 * PARAMETERS.proofEveryMs - 2), settle(1)], ["tooSoon", "ok"]);
 });
 
+t.test("ZK18: retired rollups without money do not each have the proofs of one", async (t) => {
+  const world = openWorld({ opened: 1 });
+  const [{ operator }, [ada]] = [world, world.people];
+  t.equal(world.settle(paying(world, [ada], [], { withdrawal: 1_000n })), "ok");
+  for (const rollup of [2, 3]) {
+    world.send(operator, "create", { operator: operator.account, asset: ASSET, shape: "small" });
+    world.send(operator, "retire", { rollup });
+  }
+  world.send(operator, "retire");
+  const settle = (afterMs) => world.settle(paying(world, [ada], []), { afterMs });
+  t.same([settle(3 * PARAMETERS.proofEveryMs), settle(3 * PARAMETERS.proofEveryMs - 1), settle(1)], ["ok", "tooSoon", "ok"]);
+});
+
 t.test("ZK19: an upgrade keeps the money, and an account needs its key only until a batch names it", async (t) => {
   const world = openWorld({ version: 1, revision: 1 });
   const [ada, bob, cat, dan] = world.people;

@@ -26,9 +26,9 @@ function openBook(count) {
     records.set(id, { owner: person.account, tag: tagOf(BigInt(id)), value: ZERO_HEX, salt: 0n, waiting: 1_000n, lastSheet: ZERO_HEX });
     book.register(id, records.get(id), hexOfElement(BigInt(id)));
   }
-  function sign(id, payees) {
+  function sign(id, payees, withdrawal = 0n) {
     const transfers = payees.map((payee) => ({ payee, amount: 1n }));
-    const terms = { previous: records.get(id).lastSheet, expiresAtMs: 600_000, withdrawal: 0n, payments: [ZERO_HEX], transfers };
+    const terms = { previous: records.get(id).lastSheet, expiresAtMs: 600_000, withdrawal, payments: [ZERO_HEX], transfers };
     const sheet = hashedSheetOf({ ...scope, id }, terms);
     return book.accept(id, records.get(id), { ...sheet, signature: person.sign(sheetSigningBytes({ ...scope, id }, sheet)) }, 0);
   }
@@ -65,6 +65,13 @@ t.test("ZK20, ZK21: among 1,000 accounts, repeated payments leave a payee's grou
       .toSorted(),
     groupAround(500).filter((id) => id !== 498),
   );
+});
+
+t.test("ZK21: an empty payment repeats its cover like any other, and a public withdrawal does not give that cover away", async (t) => {
+  const { sign, settle } = openBook(200);
+  const [empty, withdrawal, again] = [0n, 1n, 0n].map((amount) => sign(1, [], amount) && settle().named.toSorted());
+  t.strictSame(again, empty);
+  t.strictNotSame(withdrawal, empty);
 });
 
 t.test("ZK20: a proof carries 7 unrelated payments, and no sheet whose payee is named without its group", async (t) => {
@@ -187,6 +194,48 @@ t.test("ZK19: a running operator follows an upgrade, drops what no longer fits, 
     exits.map(({ amount, showsKey }) => `${amount}${showsKey ? " by key" : ""}`),
     ["97", "97", "101", "102", "101", "101", "101 by key"],
   );
+});
+
+t.test("ZK28: an exit just after the upgrade gets a commitment first, and goes on by its key if the operator is gone", async (t) => {
+  const { stage, world, wallets } = await openWith(t, { version: 1 });
+  await wallets[0].pay({ to: 2, amount: 5n, waitMs: 0 });
+  await stage.settle();
+  world.upgrade();
+  await stage.restart();
+  const { post } = stage;
+  stage.post = () => Promise.reject(new TypeError("the operator is gone"));
+  t.has(await wallets[1].exit(), { stage: "waiting", showsKey: true });
+  // The operator gets to its next batch only when the wallet has sent its sheet, or has left without one.
+  const sheet = Promise.withResolvers();
+  stage.post = (body) => post(body).finally(() => body.includes('"sheet"') && sheet.resolve());
+  const leaving = wallets[0].exit();
+  await Promise.race([sheet.promise, leaving]);
+  await stage.settle();
+  t.has(await leaving, { stage: "waiting", showsKey: false });
+  world.passExitDelay();
+  t.has(
+    [await wallets[0].exit(), await wallets[1].exit()],
+    [
+      { amount: "95", showsKey: false },
+      { amount: "105", showsKey: true },
+    ],
+  );
+});
+
+t.test("ZK29: the operator reads a payee's whole group, so its cache is the same for each member", async (t) => {
+  const { stage, world, wallets } = await openWith(t, { opened: 4 });
+  const readFor = async (to) => {
+    await stage.restart();
+    const before = stage.reads.length;
+    await wallets[0].pay({ to, amount: 1n, waitMs: 0 });
+    const reads = stage.reads.slice(before).filter(({ sender, name }) => sender === world.operator.account && name === "accounts");
+    return [...new Set(reads.map(({ key }) => key.id))].join();
+  };
+  t.same([await readFor(3), await readFor(4)], ["1,3,4", "1,3,4"]);
+  await stage.settle(2);
+  await wallets[3].exit();
+  t.equal(await readFor(3), "1,3,4", "a member that leaves stops no payment to another");
+  await t.rejects(readFor(4), { reason: "payeeUnknown" });
 });
 
 t.test("ZK17: after a retirement the operator drops a waiting transfer, and the wallet can still withdraw", async (t) => {

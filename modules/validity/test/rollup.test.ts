@@ -218,6 +218,11 @@ t.test(
 t.test("ZK10: the escrow stays below 2^64, and bounds what even a broken proof takes out of a full batch", async (t) => {
   const world = openWorld({ people: 64, opened: 64, shape: "full", verifyProof: () => true });
   t.equal(world.send(world.people[0], "deposit", { amount: 2n ** 64n - 64_000n }), "escrowTooLarge");
+  // ZK18: a batch has the most work if its rollup is one of a hundred retired ones.
+  for (let rollup = 1; rollup <= 100; rollup++) {
+    if (rollup > 1) world.send(world.operator, "create", { operator: world.operator.account, asset: ASSET, shape: "small" });
+    world.send(world.operator, "retire", { rollup });
+  }
   const withdrawing = (withdrawal) => {
     const means = world.means();
     const places = means.owners.map((owner) => ({
