@@ -7,7 +7,18 @@ import { grainsOrZeroOf } from "../margin/context.ts";
 import { ClientError, checkKeys, inputError } from "../modules/errors.ts";
 import type { Receipt } from "../modules/interface.ts";
 import { idOf } from "../modules/session.ts";
-import { bandOf, type HiddenContext, type HiddenOptions, type OwnState, type PoolName, pause, refusal, SEND_KEYS } from "./context.ts";
+import {
+  bandOf,
+  type HiddenContext,
+  type HiddenOptions,
+  INDEX_MS_MAX,
+  type OwnState,
+  POLL_MS,
+  type PoolName,
+  pause,
+  refusal,
+  SEND_KEYS,
+} from "./context.ts";
 import { requireBand } from "./deals.ts";
 import { renewalOf, takeoverOf } from "./operations.ts";
 import type { OpenedPosition, ProvenMember } from "./proven.ts";
@@ -105,12 +116,11 @@ function sendTakeover(
 ) {
   let first: Takeovers | undefined = proven;
   return context.submit(how, async () => {
-    const read = first ?? (await readTakeovers(context, await context.readFunded(proven.state.stored.pool, "margin")));
+    const read = await withIndex(context, first ?? (await readAgain(context, proven)), how.signal);
     first = undefined;
     const { state, opened } = read;
     const { stored, market } = state;
     if (state.member.status !== "free") throw refusal("lapsed");
-    if (!stored.hasIndex && (await context.version()) > 1) throw refusal("paused", "Nobody takes over while the index is not valid.");
     const [band, valuation] = [bandFor(read, rate), read.valuation ?? stored];
     if (band === undefined)
       throw refusal(
@@ -216,6 +226,20 @@ async function marketValuationOf(context: HiddenContext, { stored, report }: Own
 async function readTakeovers(context: HiddenContext, state: FundedState): Promise<Takeovers> {
   const [opened, valuation] = await Promise.all([context.proven.opened(state.report), marketValuationOf(context, state)]);
   return { state, valuation, opened: opened.filter(({ owner }) => owner !== state.wallet.owner) };
+}
+
+const readAgain = async (context: HiddenContext, { state }: Takeovers): Promise<Takeovers> =>
+  readTakeovers(context, await context.readFunded(state.stored.pool, "margin"));
+
+/** HO23, HO40: from version 2 on, a takeover waits for a valid index. */
+async function withIndex(context: HiddenContext, first: Takeovers, signal: AbortSignal | undefined): Promise<Takeovers> {
+  if (first.state.stored.hasIndex || (await context.version()) === 1) return first;
+  for (const untilMs = performance.now() + INDEX_MS_MAX; performance.now() < untilMs; ) {
+    await pause(5 * POLL_MS, signal);
+    const read = await readAgain(context, first);
+    if (read.state.stored.hasIndex) return read;
+  }
+  throw refusal("paused", "Nobody takes over while the index is not valid. Try again later.");
 }
 
 const bandFor = ({ state, valuation }: Takeovers, rate: string | undefined): Band | undefined =>

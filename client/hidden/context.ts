@@ -55,7 +55,7 @@ const RETRIED = new Map(Object.entries({ staleVersion: 0, auctionClosed: 0, badB
 const ATTEMPTS_MAX = 5;
 export const POLL_MS = 100;
 /** Late reports leave an index invalid for a few seconds. */
-const INDEX_MS_MAX = 20_000;
+export const INDEX_MS_MAX = 20_000;
 
 export class HiddenContext extends MarketsContext {
   readonly module: ModuleClient<typeof api>;
