@@ -12,7 +12,7 @@ import { signedTransactionCodec, type TransactionPayload } from "../types/transa
 import { certificateCodec } from "../types/votes/vote.ts";
 import { type AccountProofFlaw, verifyAccount } from "./account_proof.ts";
 import type { CertifiedBlock, KeyProof } from "./answers.ts";
-import { type CertificateError, type ChainTrust, verifyHeader } from "./certified_header.ts";
+import { type CertificateError, type ChainTrust, verifyHeader, withVerifiedSignatures } from "./certified_header.ts";
 import { type ChainKnowledge, createChainKnowledge, isBehind, noteProven } from "./chain_knowledge.ts";
 import { createHeaderProver, type ProveHeader } from "./final_headers.ts";
 import { validatorsOf } from "./genesis.ts";
@@ -69,7 +69,7 @@ export interface LightClientOptions {
   /** The maximum age of the newest block, by the local clock. Defaults to 30 s; an idle chain makes a block each second. */
   readonly ageMsMax?: number;
   readonly nowMs?: (() => number) | undefined;
-  /** Defaults to BLS on @noble/curves, which runs everywhere. */
+  /** Defaults to blst where it loads, and otherwise to @noble/curves (CL29). */
   readonly bls?: ChainTrust["bls"];
 }
 
@@ -95,8 +95,8 @@ export interface LightClient {
   /** The position of a transaction in the chain. It may have failed there; see `receipt`. */
   place(hash: TransactionHash): Promise<Proven<{ readonly height: Height; readonly index: number }>>;
   /** Proves that a transaction is final, and its result if the chain commits to results. Returns "notCertified" for a few blocks after
-   *  inclusion. */
-  receipt(hash: TransactionHash): Promise<Proven<ProvenOutcome>>;
+   *  inclusion, unless the node has the proof within `waitMs`. */
+  receipt(hash: TransactionHash, options?: Parameters<Rpc["receiptProof"]>[1]): Promise<Proven<ProvenOutcome>>;
   /** The sender, nonce and operations of a final transaction. Undefined if it is not an open transaction or the node does not return it. */
   content(hash: TransactionHash): Promise<Proven<TransactionPayload | undefined>>;
   /** CL1: verifies the sealing key from `rpc.sealing`. The node's newest header must not name another key. Where trust expires (CL9),
@@ -330,11 +330,11 @@ function createTransactionProofs(rpc: LightClientOptions["rpc"], chain: Chain): 
 
   return {
     place,
-    async receipt(hash) {
-      const shown = await rpc.receiptProof?.(hash);
+    async receipt(hash, options = {}) {
+      const shown = await rpc.receiptProof?.(hash, options);
       if (shown?.ok === true) {
         const known = await chain.trustOf(shown.value);
-        const proven = known.ok ? verifyReceipt(hash, shown.value, known.trust) : known;
+        const proven = known.ok ? verifyReceipt(hash, shown.value, withVerifiedSignatures(known.trust)) : known;
         if (!proven.ok) return proven as Refusal;
         const { height, ...codes } = proven.value;
         return { ...proven, value: { height: height as Height, codes } };

@@ -66,8 +66,8 @@ export interface MarketRpc {
   /** The proof for `verifyMarketEvent`. Fails with "busy" for a few blocks, until the validators have certified a state that contains the
    *  event. */
   marketEvent(place: { readonly height: number; readonly index: number }, options?: CallOptions): Promise<Answer<CertifiedAccount>>;
-  /** The proof for `verifyReceipt`. Fails like `marketEvent`. */
-  receiptProof(hash: TransactionHash, options?: CallOptions): Promise<Answer<CertifiedAccount>>;
+  /** The proof for `verifyReceipt`. Fails like `marketEvent`, after waiting for up to `waitMs`, which must be below the request's deadline. */
+  receiptProof(hash: TransactionHash, options?: CallOptions & { readonly waitMs?: number | undefined }): Promise<Answer<CertifiedAccount>>;
   /** The proof for `verifyOpenOrder`. Fails like `marketEvent`. */
   orderProof(order: SubaccountId & { readonly id: number }, options?: CallOptions): Promise<Answer<CertifiedAccount>>;
 }
@@ -91,7 +91,8 @@ export function createMarketRpc(get: Get): MarketRpc {
     latestFills: ({ market }, options) => get(pathOf(routes.latestFillsRoute, { market }), latestFillsOf, options),
     marketEvent: ({ height, index }, options) =>
       get(pathOf(routes.marketEventRoute, { place: `${height}.${index}`, fast: 1 }), marketProofOf, options),
-    receiptProof: (hash, options) => get(pathOf(routes.receiptProofRoute, { hash, fast: 1 }), marketProofOf, options),
+    receiptProof: (hash, options) =>
+      get(pathOf(routes.receiptProofRoute, { hash, waitMs: options?.waitMs, fast: 1 }), marketProofOf, options),
     orderProof: ({ owner, number, id }, options) =>
       get(pathOf(routes.orderProofRoute, { id: owner, number, order: id, fast: 1 }), marketProofOf, options),
   };

@@ -18,6 +18,7 @@ import type { Account } from "./keys.ts";
 import { noteSigned } from "./nonces.ts";
 import { expiryError, type PrepareResult } from "./open.ts";
 import { findOperationsError, isUnsigned, type OperationFlaw } from "./operations.ts";
+import { inBackground, loadSodiumSealer } from "./runtime_crypto.ts";
 
 /** `badKey`: the key is not a point of the suite's group. */
 export type SealFlaw = OperationFlaw | "fieldOutOfRange" | "expiryOutOfRange" | "gasLimitOutOfRange" | "sizeClassOutOfRange" | "badKey";
@@ -41,7 +42,7 @@ export interface SealOptions {
   readonly finalHeight?: Height | undefined;
   /** Pads the content to 256 << sizeClass bytes. Defaults to the smallest class that fits. */
   readonly sizeClass?: number | undefined;
-  /** The key's suite. Defaults to TDH2-R255-FO on @noble/curves, which runs everywhere. */
+  /** The key's suite. Defaults to TDH2-R255-FO on libsodium where it loads, and otherwise on @noble/curves (CL29). */
   readonly suite?: Sealer | undefined;
   /** 64 fresh random bytes (CL2), generated here by default. Tests pass them for reproducible output. */
   readonly randomness?: Uint8Array | undefined;
@@ -58,7 +59,7 @@ export function sealTransaction(options: SealOptions): PrepareResult<SealFlaw> {
   if (outside !== undefined) return outside;
   const content = paddedContent(options);
   if (content === undefined) return { ok: false, reason: "sizeClassOutOfRange" };
-  const suite = options.suite ?? nobleSealer();
+  const suite = options.suite ?? sodiumSealer() ?? nobleSealer();
   if (!suite.isPublicKey(key.publicKey)) return { ok: false, reason: "badKey" };
   const bytes = buildEnvelope({
     fields: { chainId, keyId: key.keyId, sender: account.id, nonce, gasLimit, fee, expiryHeight },
@@ -81,6 +82,7 @@ export function feeFor(
   return parameters.feePerTransaction + parameters.feePerOperation * gasLimit;
 }
 
+const sodiumSealer = /* @__PURE__ */ inBackground(loadSodiumSealer);
 let sealer: Sealer | undefined;
 let noble: SealingSuite | undefined;
 

@@ -146,6 +146,10 @@ export const CHANGES = {
     revision: 1,
     without: "A program or a call from another chain can deposit into a hidden pool, and can never withdraw.",
   },
+  headersAfterSealed: {
+    revision: 1,
+    without: "On an idle chain, the proof of a sealed transaction's result waits for the next heartbeat.",
+  },
 } as const satisfies Readonly<Record<string, Change>>;
 
 export type ChangeName = keyof typeof CHANGES;

@@ -12,11 +12,14 @@ import type { ExecutedStatus } from "../answers.ts";
 import type { FollowResult } from "../follow.ts";
 import type { GenesisAnswer } from "../genesis.ts";
 import { canRetry } from "../http.ts";
+import type { ProvenOutcome } from "../light_client.ts";
+import { createLongPoll } from "../long_polls.ts";
 import { adviceOf, type Failure, fail, unanswered, withAdvice } from "./failures.ts";
 import type { Receipt, TransactionOptions } from "./interface.ts";
 import type { Unprovable } from "./later_proof.ts";
 import type { Node } from "./nodes.ts";
 import { type Relayed, statusAt } from "./relay.ts";
+import type { Session } from "./session.ts";
 import type { EncodedOperations } from "./transactions.ts";
 
 export interface Outcome extends Pick<Receipt, "status" | "proven"> {
@@ -27,6 +30,35 @@ export interface Outcome extends Pick<Receipt, "status" | "proven"> {
 export interface Naming extends Pick<TransactionOptions, "codes"> {
   readonly parts?: EncodedOperations["parts"];
 }
+
+/** CL18: proves what a node has reported. CL31: the preferred node is first asked to hold the request until it has the proof. That takes no
+ *  turn among the client's questions, which an urgent call may need. Whatever fails there is left to the search among all nodes. */
+export async function proveReported(
+  { nodes, options, executedHeights }: Session,
+  {
+    transaction,
+    status,
+    signal,
+  }: { readonly transaction: Relayed; readonly status: ExecutedStatus; readonly signal?: AbortSignal | undefined },
+): Promise<Outcome | Failure> {
+  const node = await nodes.inOrder()[0]?.connect();
+  if (node?.ok === true && commitsToResults(node.chain)) {
+    const receipt = await createLongPoll()(options.requestDeadlineMs / 2, async (waitMs) => ({
+      ok: true,
+      value: await node.light.receipt(transaction.hash, { waitMs, signal }),
+    }));
+    const proven = receipt.ok && receipt.value.ok ? receipt.value.value : undefined;
+    if (proven?.height === status.height && proven.codes !== undefined && isAsReported(proven.codes, status)) {
+      // CL15: the next read need not ask whether this node has that block.
+      executedHeights.set(node, Math.max(executedHeights.get(node) ?? 0, status.height));
+      return { ok: true, status, proven: "result" };
+    }
+  }
+  return nodes.ask((each) => proveResult(each, transaction, signal), signal);
+}
+
+const isAsReported = (codes: NonNullable<ProvenOutcome["codes"]>, status: ExecutedStatus): boolean =>
+  codes.code === status.code && codes.operationCodes.join() === status.operationCodes.join();
 
 /** CL18: asks one node for a result and its proof. A node that does not know the transaction is given it, since the node that reported it
  *  as executed may have lied. */
@@ -44,8 +76,9 @@ export async function proveResult(
   const { height, codes } = receipt.value;
   if (height !== status.height) return fail("otherBlock");
   if (codes === undefined) return commitsToResults(node.chain) ? fail("noResultProof") : { ok: true, status, proven: "inclusion" };
-  const isAsReported = codes.code === status.code && codes.operationCodes.join() === status.operationCodes.join();
-  return isAsReported ? { ok: true, status, proven: "result" } : fail("wrongRoot", "The node reported another result than it proved.");
+  return isAsReported(codes, status)
+    ? { ok: true, status, proven: "result" }
+    : fail("wrongRoot", "The node reported another result than it proved.");
 }
 
 /** A node that restarts must not end the wait for a proof. */

@@ -19,7 +19,7 @@ import { createLimiter } from "./limiter.ts";
 import { sendWithGas } from "./more_gas.ts";
 import type { Node } from "./nodes.ts";
 import { createRelay, EXPIRES_AFTER_MAX, relayOverLink } from "./relay.ts";
-import { executedResult, type Naming, type Outcome, proveResult, whyUnfinished } from "./results.ts";
+import { executedResult, type Naming, type Outcome, proveReported, whyUnfinished } from "./results.ts";
 import type { Session } from "./session.ts";
 import { type EncodedOperations, encodeOperations } from "./transactions.ts";
 
@@ -268,7 +268,7 @@ async function awaitResult(session: Session, first: PreparedTransaction, how: Fo
   }
   const outcome: Outcome | Failure =
     prove && !isReplaced
-      ? await nodes.ask((node) => proveResult(node, relayed, signal), signal)
+      ? await proveReported(session, { transaction: relayed, status: followed.status, signal })
       : { ok: true, status: followed.status, proven: "none" };
   if (!outcome.ok) {
     const advice = `A node reports it in block ${followed.status.height}, but gave no proof (${outcome.reason}). ${outcome.advice}`;

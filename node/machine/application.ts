@@ -44,6 +44,7 @@ export interface NodeApplication {
   readonly revision: () => number;
   /** The state that proofs are made against. Undefined until a header names one. */
   readonly certified: ServiceContext["certified"];
+  readonly noteProofAwaited?: ServiceContext["noteProofAwaited"];
   /** SP14: whether that state only advances if every block gets its own certificate. */
   readonly isCertifiedStale: () => boolean;
   /** Whether a result code says that a sealed transaction paid and had no content that could run. */
@@ -168,6 +169,7 @@ function ledgerApplication(ledger: Ledger, loader: ModuleLoader): NodeApplicatio
     loadModules: loader.load,
     revision: () => ledger.modules.revision,
     certified: certified.encoded,
+    noteProofAwaited: certified.noteAwaited,
     isCertifiedStale: certified.isStale,
     isFailedContent: (code) => FAILED_CONTENT.has(ledger.describeCode(code)),
     noteFinal: certified.noteFinal,

@@ -202,14 +202,15 @@ function startModules(
   },
 ): ModuleHost {
   const { chain, config, identity, application, store, log } = given;
-  const { ledger, certified, loadModules } = application;
+  const { ledger, certified, noteProofAwaited, loadModules } = application;
   const { genesis, chainId, switches } = chain;
   const { dataDirectory, forecastStepMs, blobsGb, shardWorkers } = config;
   const { bls, keys } = identity;
   const signBls = (message: Uint8Array): Uint8Array => bls.sign(keys.blsSecretKey, message);
   const own = identity.isValidator ? { ed25519PublicKey: toHex(ed25519PublicKeyOf(keys.ed25519Seed)), signBls } : undefined;
   const shared = { genesis, chainId, certified, store, log, dataDirectory, forecastStepMs, shardWorkers, keepsHistory: config.rpc.history };
-  const contextOf = ledger && ((name: string) => ({ ...shared, blobsGb, bls, own, ledger, loadModules, configured: switches[name] }));
+  const contextOf =
+    ledger && ((name: string) => ({ ...shared, noteProofAwaited, blobsGb, bls, own, ledger, loadModules, configured: switches[name] }));
   const modules = createModuleHost(parts, contextOf);
   application.listen(modules);
   return modules;

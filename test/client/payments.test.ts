@@ -226,7 +226,7 @@ t.test("CL20: equal open payments differ, also if a node repeats its responses t
 t.test("CL18: a node cannot pass off a failure as a success, invent a result, or talk the client out of sealing", async (t) => {
   const tooMuch = { to: bob.id, amount: 2n ** 100n, sealed: false };
   const succeeds = changing(STATUS, (json) => (json.status === "final" ? { ...json, code: 0, operationCodes: [0] } : json));
-  const deniesProof: Behave = (path, ask) => refusing(/\/proof\?fast=1$/)(path, () => succeeds(path, ask));
+  const deniesProof: Behave = (path, ask) => refusing(/\/proof\?(waitMs=\d+&)?fast=1$/)(path, () => succeeds(path, ask));
   for (const lie of [succeeds, deniesProof]) {
     t.equal((await errorOf(behind(lie).pay(tooMuch))).reason, "unproven");
     t.equal((await errorOf(behind(lie, { url: [FRONT, node.rpcUrl] }).pay(tooMuch))).reason, "insufficientFunds");
@@ -237,7 +237,9 @@ t.test("CL18: a node cannot pass off a failure as a success, invent a result, or
       ? Response.json({ ...final, status: STATUS.test(path) ? "final" : "accepted" })
       : ask();
   const to = newId();
-  await behind((path, ask) => refusing(/\/proof\?fast=1$/)(path, () => invents(path, ask)), { url: [FRONT, node.rpcUrl] }).pay({
+  await behind((path, ask) => refusing(/\/proof\?(waitMs=\d+&)?fast=1$/)(path, () => invents(path, ask)), {
+    url: [FRONT, node.rpcUrl],
+  }).pay({
     to,
     amount: 3n,
   });

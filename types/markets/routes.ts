@@ -352,7 +352,11 @@ export const receiptProofRoute = defineRoute({
   method: "GET",
   path: "/v1/transactions/:hash/proof",
   summary: "The proof of a transaction's result, on a chain with markets or with any module of an upgrade plan",
-  parameters: { hash: hashParameter, fast },
+  parameters: {
+    hash: hashParameter,
+    waitMs: parameter(t.integer(0, 10_000).describe("how long to wait for a certified state that has it"), { isOptional: true }),
+    fast,
+  },
   advice: "send the hash that submit returned",
   response: certifiedProof.named("MarketProof"),
   errors: NO_PROOF,

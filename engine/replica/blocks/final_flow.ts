@@ -196,7 +196,10 @@ function execute(context: Context, next: ExecutableFinalBlock): ExecutedBlock {
   const { executed, applied } = context.blocks.execution.execute(next);
   context.builders.history.execute({ ...next, changes: applied.changes });
   noteBuilt(context, executed);
-  if (applied.isHeaderRequested) context.blocks.work.requestHeader(next.header.height);
+  const { sealedCount, executedHeight } = next.header;
+  // CL32: the senders of sealed transactions wait for proofs of their results.
+  const isProofDue = sealedCount > 0 && context.application.query("changesAt", executedHeight).headersAfterSealed;
+  if (applied.isHeaderRequested || isProofDue) context.blocks.work.requestHeader(next.header.height);
   const { sealing, application } = context;
   sealing?.lanes.execute(next.blockHash);
   // SP7: a row that waits is in no pool (M2), so it matters only if something else of its sender does.

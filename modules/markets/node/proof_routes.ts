@@ -22,9 +22,14 @@ export function proofRoutes(view: MarketsView): readonly ServedRoute[] {
   const serveMarkets = servingMarkets(view);
   return [
     serveMarkets(marketEventRoute, ({ place, fast }, markets) => proveEvent(parseEventPosition(place), markets, { fast })),
-    serveStored(view.core, receiptProofRoute, ({ hash, fast }) => {
-      const receipts = view.service?.receipts;
-      return receipts === undefined ? failureResponse(NO_MARKETS) : proveReceipt(hash, view.core, receipts, { fast });
+    serveStored(view.core, receiptProofRoute, ({ hash, waitMs = 0, fast }, { req }) => {
+      function respond() {
+        const receipts = view.service?.receipts;
+        return receipts === undefined ? failureResponse(NO_MARKETS) : proveReceipt(hash, view.core, receipts, { fast });
+      }
+      const status = waitMs > 0 && view.service?.receipts?.history !== undefined ? view.core.transaction(hash) : undefined;
+      if (status?.status !== "final") return respond();
+      return view.service?.waitForProof({ height: status.height, fast, waitMs, signal: req.raw.signal })?.then(respond) ?? respond();
     }),
     serveMarkets(orderProofRoute, ({ id: owner, number, order: id, fast }, markets) =>
       proveOrder({ owner, number, id }, markets, { fast }),

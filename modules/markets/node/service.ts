@@ -23,6 +23,7 @@ import { MARKETS_FILE, MarketEvents } from "./event_store.ts";
 import { createMarketHistory, type MarketHistory } from "./market_history.ts";
 import { EVENTS_MAX, startOrderIndex } from "./order_index.ts";
 import { OwnerEvents } from "./owner_events.ts";
+import { createProofWaits, type ProofWaits } from "./proof_waits.ts";
 import { createMarketRecorder } from "./recorder.ts";
 
 /** Some hundred full blocks, or a day of quiet ones. */
@@ -39,6 +40,7 @@ export interface MarketsService extends ModuleService {
   readonly current: CurrentMarkets | undefined;
   /** Undefined while the chain has no receipt history (X59). It begins with the markets, or with the first module of an upgrade plan. */
   readonly receipts: ReceiptHistory | undefined;
+  readonly waitForProof: ProofWaits["wait"];
 }
 
 export interface ReceiptHistory {
@@ -78,6 +80,7 @@ export function startMarkets(context: ServiceContext): MarketsService {
       "this chain gets markets; all nodes must say the same",
     );
   const depth = new DepthLog(ledger, DEPTH_LIMITS);
+  const waits = createProofWaits(context);
   let isSettled = !context.keepsHistory;
   let kept: ReturnType<typeof openHistory>;
   const byOwner = new OwnerEvents(() => kept?.recorder);
@@ -101,9 +104,14 @@ export function startMarkets(context: ServiceContext): MarketsService {
       for (const halt of reader.halts()) log.warn({ height: block.height, ...halt }, "a check failed, so this market is halted");
     },
     beforeSnapshot: () => kept?.recorder.flush(),
-    onFinal: () => kept?.index.noteFinal(),
+    onFinal() {
+      kept?.index.noteFinal();
+      waits.noteFinal();
+    },
+    waitForProof: waits.wait,
     stop() {
       isSettled = true;
+      waits.stop();
       kept?.index.stop();
       kept?.recorder.stop();
     },

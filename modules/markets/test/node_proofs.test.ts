@@ -146,3 +146,22 @@ t.test("X59: siblingsOfEntry: heights beyond 32 bits", async (t) => {
   siblingsOfEntry({ nodeAt, rootsAt: () => undefined, keepNode: () => undefined }, { height: 2 ** 33 + 1, count: 2 ** 34 });
   t.strictSame(asked.slice(0, 2), [2 ** 33, 2 ** 32 + 1]);
 });
+
+t.test("CL28: an order's status includes the blocks that the index lacks, and only that subaccount's events", async (t) => {
+  const node = new TradedNode(t);
+  t.teardown(() => node.stop());
+  node.world.open();
+  const name = { owner: ALICE, number: 0, id: 1 };
+  node.run({ open: [[ALICE, place("buy", {})]] });
+  await node.indexed();
+  const height = node.run({ open: [[BOB, place("sell", { size: 4 })]] });
+  t.ok(node.history.indexedHeight < height);
+  t.match(node.history.order(name), { status: "open", filledSize: 4, openSize: 6, toHeight: height });
+  t.equal(node.history.order({ ...name, owner: CAROL }), undefined);
+  for (let count = 0; count < 40; count++) node.run({});
+  const from = node.run({ open: [[BOB, place("sell", { id: 2, size: 6 })]] });
+  t.match(node.history.order(name), { filledSize: 4, toHeight: height + 31 }, "the scan is bounded");
+  t.match(node.history.order({ ...name, owner: BOB, id: 2 }, from), { status: "filled", filledSize: 6, toHeight: from });
+  await node.indexed();
+  t.match(node.history.order(name), { status: "filled", filledSize: 10, toHeight: from });
+});

@@ -33,8 +33,10 @@ export interface CertifiedAccounts {
   readonly latest: NamedState | undefined;
   /** Like `latest`, with the header and certificate encoded once for all requests between two blocks. Without `fast`, under a CC. */
   readonly encoded: (choice?: FastChoice) => CertifiedState | undefined;
-  /** SP14: true while frozen states keep being missed. Every block then needs its own certificate. */
+  /** SP14: true while frozen states keep being missed, or clients wait for proofs. Every block then needs its own certificate. */
   readonly isStale: () => boolean;
+  /** CL31: a client waits for a proof. */
+  readonly noteAwaited: () => void;
   /** Call while the ledger stands at `height`. */
   noteExecuted(height: Height, nowMs: number): void;
   /** Call with executed blocks, in order. */
@@ -47,6 +49,8 @@ const PAGE_RECORDS = 512;
 const REST_MS_PER_PAGE = 1;
 /** Single misses are usual, and not worth more checks. */
 const STALE_MISSES = 3;
+/** CL31: a waiting client counts for so many blocks. Its proof needs two or three. */
+const AWAITED_BLOCKS = 8;
 /** FF1: a run of ordinary blocks names heights from the multiple up to just below its first block, which is rarely further above it. */
 const RUN_HEIGHTS_MAX = 4;
 /** Enough for the execution lag of a header with content. */
@@ -61,8 +65,9 @@ export function createCertifiedAccounts(freeze: () => FrozenAccounts, isFast: ()
   /** The last multiple that was frozen, and the last height that is frozen with it. */
   let run = { fromHeight: 0, toHeight: 0 };
   let misses = 0;
+  let awaitedBlocks = 0;
   const restsUntilMs = { candidates: 0, multiples: 0 };
-  const isStale = (): boolean => misses >= STALE_MISSES;
+  const isStale = (): boolean => misses >= STALE_MISSES || awaitedBlocks > 0;
 
   /** The frozen state of a height, if it is no candidate: at or just above a multiple of 16, or one that is only under an FC so far. */
   function otherStateAt(named: Height): FrozenAccounts | undefined {
@@ -71,6 +76,9 @@ export function createCertifiedAccounts(freeze: () => FrozenAccounts, isFast: ()
 
   return {
     isStale,
+    noteAwaited() {
+      awaitedBlocks = AWAITED_BLOCKS;
+    },
     get latest() {
       return latest;
     },
@@ -92,6 +100,7 @@ export function createCertifiedAccounts(freeze: () => FrozenAccounts, isFast: ()
       restsUntilMs.multiples = Math.max(nowMs, restsUntilMs.multiples) + restMsAfter(frozen);
     },
     noteFinal(blocks, nowMs) {
+      awaitedBlocks = Math.max(0, awaitedBlocks - blocks.length);
       for (const { blockHash, header, certificate } of blocks) {
         misses += candidates.filter(({ height }) => height < header.executedHeight).length;
         candidates = candidates.filter(({ height }) => height >= header.executedHeight);
