@@ -8,12 +8,16 @@ import { runChild } from "./child.ts";
 import { runTestnetOf, TESTNET_SCRIPT } from "./cluster.ts";
 import { type ComparedRow, type Comparison, compareRow, type Row, type Side } from "./comparison.ts";
 import { untilInterrupted } from "./harness.ts";
+import { type OrdersTiming, ordersSideOf } from "./orders/index.ts";
+import { ORDERS_ROW } from "./orders/steps.ts";
 
 export interface ComparisonPlan {
   readonly rows: readonly Row[];
   /** The length of each run. */
   readonly seconds: number;
   readonly pairs: number;
+  /** Undefined if the row `orders` is not wanted. */
+  readonly orders?: OrdersTiming | undefined;
   readonly say: (line: string) => void;
 }
 
@@ -21,18 +25,26 @@ const HELP_DEADLINE_MS = 120_000;
 
 /** `wanted` is a commit or a directory. Rejects with Interrupted after a signal, when all processes and files are gone. */
 export function compareWith(wanted: string, plan: ComparisonPlan): Promise<Comparison> {
-  const { seconds, pairs, say } = plan;
+  const { seconds, pairs, orders, say } = plan;
   return untilInterrupted((signal) =>
     withCheckout(wanted, { repository: PROJECT_ROOT, install: INSTALL, say, signal }, async (other) => {
-      const theirs = await prepareSide(other, plan, signal);
-      const ours = await prepareSide({ name: "this checkout", root: PROJECT_ROOT }, plan, signal);
+      const own = { name: "this checkout", root: PROJECT_ROOT };
       const rows: ComparedRow[] = [];
-      for (const row of plan.rows) {
-        signal.throwIfAborted();
-        say(`${row.name}: testnet ${row.args.join(" ")}`);
-        rows.push(await compareRow(row, { sides: { ours, theirs }, pairs, say }));
+      if (plan.rows.length > 0) {
+        const sides = { theirs: await prepareSide(other, plan, signal), ours: await prepareSide(own, plan, signal) };
+        for (const row of plan.rows) {
+          signal.throwIfAborted();
+          say(`${row.name}: testnet ${row.args.join(" ")}`);
+          rows.push(await compareRow(row, { sides, pairs, say }));
+        }
       }
-      return { against: other.name, seconds, rows };
+      if (orders !== undefined) {
+        const row = { ...ORDERS_ROW, about: `steps of ${orders.seconds} s, ${ORDERS_ROW.about}` };
+        say(`${row.name}: ${row.about}`);
+        const sides = { theirs: ordersSideOf(other, orders, { say, signal }), ours: ordersSideOf(own, orders, { say, signal }) };
+        rows.push(await compareRow(row, { sides, pairs, say }));
+      }
+      return { against: other.name, seconds: plan.rows.length > 0 ? seconds : (orders?.seconds ?? seconds), rows };
     }),
   );
 }

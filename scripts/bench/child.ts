@@ -10,6 +10,8 @@ export interface ChildPlan {
   readonly cwd: string;
   readonly signal: AbortSignal;
   readonly deadlineMs: number;
+  /** Gets each line of standard error as it comes. */
+  readonly onErrorLine?: (line: string) => void;
 }
 
 export interface ChildResult {
@@ -25,10 +27,10 @@ const ERROR_LINES_MAX = 30;
 
 /** The signal, the deadline and the exit of this process send SIGTERM: a terminated testnet stops its validators and removes its files,
  *  and a killed one could not. Resolves only when the program has ended. Rejects if it cannot start. */
-export async function runChild({ command, args, cwd, signal, deadlineMs }: ChildPlan): Promise<ChildResult> {
+export async function runChild({ command, args, cwd, signal, deadlineMs, onErrorLine }: ChildPlan): Promise<ChildResult> {
   signal.throwIfAborted();
   const child = spawn(command, args, { cwd, stdio: ["ignore", "pipe", "pipe"] });
-  const [output, errors] = [lastLinesOf(child.stdout, OUTPUT_LINES_MAX), lastLinesOf(child.stderr, ERROR_LINES_MAX)];
+  const [output, errors] = [lastLinesOf(child.stdout, OUTPUT_LINES_MAX), lastLinesOf(child.stderr, ERROR_LINES_MAX, onErrorLine)];
   const end = (): void => void child.kill("SIGTERM");
   const deadline = setTimeout(end, deadlineMs);
   signal.addEventListener("abort", end);
@@ -46,9 +48,10 @@ export async function runChild({ command, args, cwd, signal, deadlineMs }: Child
   }
 }
 
-function lastLinesOf(input: Readable, linesMax: number): readonly string[] {
+function lastLinesOf(input: Readable, linesMax: number, onLine?: (line: string) => void): readonly string[] {
   const lines: string[] = [];
   createInterface({ input }).on("line", (line) => {
+    onLine?.(line);
     if (lines.push(line) > linesMax) lines.shift();
   });
   return lines;

@@ -4,19 +4,23 @@ import { messageOf } from "../../node/command/failure.ts";
 import type { TestnetSummary } from "./cluster.ts";
 import { numberOf } from "./report.ts";
 
-export interface Row {
+export interface Row<Summary = TestnetSummary> {
   readonly name: string;
-  /** Arguments of the testnet, the same for both sides. */
+  /** For a row that is no run of the testnet. */
+  readonly about?: string;
+  /** Arguments of the testnet or other run, the same for both sides. */
   readonly args: readonly string[];
   /** Further arguments of this checkout alone. */
   readonly ourArgs?: readonly string[];
   /** The first is the one that the row is for. A run that lacks it has failed. */
-  readonly figures: readonly RowFigure[];
+  readonly figures: readonly RowFigure<Summary>[];
 }
 
-interface RowFigure {
+interface RowFigure<Summary = TestnetSummary> {
   readonly name: string;
-  readonly read: (summary: TestnetSummary) => number | null | undefined;
+  /** Shown beside the ratio. */
+  readonly note?: string;
+  readonly read: (summary: Summary) => number | null | undefined;
   /** The value at which all of the offered load becomes final. */
   readonly offered?: number;
 }
@@ -30,6 +34,7 @@ export interface Spread {
 
 export interface ComparedFigure {
   readonly name: string;
+  readonly note?: string;
   /** Null without any value. */
   readonly ours: Spread | null;
   readonly theirs: Spread | null;
@@ -41,6 +46,7 @@ export interface ComparedFigure {
 
 export interface ComparedRow {
   readonly name: string;
+  readonly about?: string;
   readonly args: readonly string[];
   readonly ourArgs?: readonly string[];
   /** The pairs that were completed. */
@@ -57,17 +63,17 @@ export interface Comparison {
   readonly rows: readonly ComparedRow[];
 }
 
-export interface Side {
+export interface Side<Summary = TestnetSummary> {
   readonly name: string;
-  readonly run: (args: readonly string[]) => Promise<TestnetSummary>;
+  readonly run: (args: readonly string[]) => Promise<Summary>;
 }
 
-export interface Sides {
-  readonly ours: Side;
-  readonly theirs: Side;
+export interface Sides<Summary> {
+  readonly ours: Side<Summary>;
+  readonly theirs: Side<Summary>;
 }
 
-type Pair = Record<keyof Sides, TestnetSummary>;
+type Pair<Summary> = Record<keyof Sides<Summary>, Summary>;
 
 const BOUND_BY_LOAD_PART = 0.95;
 const MEDIAN: RowFigure = { name: "median, ms", read: ({ finalityMs }) => finalityMs.p50 };
@@ -111,12 +117,12 @@ export const ROWS: readonly Row[] = [
 ];
 
 /** Runs both sides `pairs` times, and each goes first in turn. A run that fails ends the row, which keeps its complete pairs. */
-export async function compareRow(
-  row: Row,
-  { sides, pairs, say }: { readonly sides: Sides; readonly pairs: number; readonly say: (line: string) => void },
+export async function compareRow<Summary>(
+  row: Row<Summary>,
+  { sides, pairs, say }: { readonly sides: Sides<Summary>; readonly pairs: number; readonly say: (line: string) => void },
 ): Promise<ComparedRow> {
   const { ourArgs = [] } = row;
-  async function run(side: Side): Promise<TestnetSummary> {
+  async function run(side: Side<Summary>): Promise<Summary> {
     try {
       const summary = await side.run([...row.args, ...(side === sides.ours ? ourArgs : [])]);
       const [first] = row.figures;
@@ -128,7 +134,7 @@ export async function compareRow(
       throw new Error(`${side.name} cannot run this row: ${messageOf(cause)}`, { cause });
     }
   }
-  const done: Pair[] = [];
+  const done: Pair<Summary>[] = [];
   let failure: string | undefined;
   try {
     while (done.length < pairs) {
@@ -139,22 +145,31 @@ export async function compareRow(
     failure = messageOf(error);
   }
   const figures = done.length === 0 ? [] : row.figures.map((figure) => compareFigure(figure, done));
-  return { name: row.name, args: row.args, ...(row.ourArgs && { ourArgs }), pairs: done.length, figures, failure };
+  return {
+    name: row.name,
+    ...(row.about && { about: row.about }),
+    args: row.args,
+    ...(row.ourArgs && { ourArgs }),
+    pairs: done.length,
+    figures,
+    failure,
+  };
 }
 
 export function describeComparison({ against, seconds, rows }: Comparison): string {
+  const width = Math.max(22, ...rows.flatMap(({ figures }) => figures.map(({ name }) => name.length)));
   const line = (name: string, cells: readonly string[]): string =>
-    `  ${name.padEnd(22)} ${cells.map((cell) => cell.padEnd(26)).join(" ")}`.trimEnd();
+    `  ${name.padEnd(width)} ${cells.map((cell) => cell.padEnd(26)).join(" ")}`.trimEnd();
   const lines = [
     `this checkout against ${against}, in alternating runs of ${seconds} s: median (least to greatest)`,
     "",
     line("", ["this checkout", "the other", "ratio within a pair"]),
   ];
-  for (const { name, args, ourArgs, pairs, figures, failure } of rows) {
+  for (const { name, about, args, ourArgs, pairs, figures, failure } of rows) {
     const own = ourArgs === undefined ? "" : `, in this checkout with ${ourArgs.join(" ")}`;
-    lines.push(`${name}: testnet ${args.join(" ")}${own}; ${pairs} ${pairs === 1 ? "pair" : "pairs"}`);
-    for (const { name, ours, theirs, ratio, isBoundByLoad } of figures) {
-      const note = isBoundByLoad ? "limited by the offered load" : "";
+    lines.push(`${name}: ${about ?? `testnet ${args.join(" ")}`}${own}; ${pairs} ${pairs === 1 ? "pair" : "pairs"}`);
+    for (const { name, ours, theirs, ratio, isBoundByLoad, note: given = "" } of figures) {
+      const note = isBoundByLoad ? "limited by the offered load" : given;
       lines.push(line(name, [...[ours, theirs, ratio].map(describeSpread), note]));
     }
     if (failure !== undefined) lines.push(`  failed: ${failure}`);
@@ -162,12 +177,20 @@ export function describeComparison({ against, seconds, rows }: Comparison): stri
   return lines.join("\n");
 }
 
-function compareFigure({ name, read, offered = Number.POSITIVE_INFINITY }: RowFigure, pairs: readonly Pair[]): ComparedFigure {
-  const valueIn = (summary: TestnetSummary): number => read(summary) ?? Number.NaN;
+function compareFigure<Summary>(figure: RowFigure<Summary>, pairs: readonly Pair<Summary>[]): ComparedFigure {
+  const { name, note, read, offered = Number.POSITIVE_INFINITY } = figure;
+  const valueIn = (summary: Summary): number => read(summary) ?? Number.NaN;
   const ours = spreadOf(pairs.map((pair) => valueIn(pair.ours)));
   const theirs = spreadOf(pairs.map((pair) => valueIn(pair.theirs)));
   const ratio = spreadOf(pairs.map((pair) => valueIn(pair.ours) / valueIn(pair.theirs)));
-  return { name, ours, theirs, ratio, isBoundByLoad: Math.max(ours?.max ?? 0, theirs?.max ?? 0) >= BOUND_BY_LOAD_PART * offered };
+  return {
+    name,
+    ...(note && { note }),
+    ours,
+    theirs,
+    ratio,
+    isBoundByLoad: Math.max(ours?.max ?? 0, theirs?.max ?? 0) >= BOUND_BY_LOAD_PART * offered,
+  };
 }
 
 /** Leaves out what is no finite number: a missing value, or a ratio to zero. */

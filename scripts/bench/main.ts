@@ -1,6 +1,6 @@
 /** The benchmark report: calibrates this machine, measures parts and whole clusters, prints a table and writes it as JSON.
  *  `npm run bench -- [--only NAME] [--seconds N] [--json]`. With `--against` it compares two commits instead.
- *  Never a test: nothing fails for being slow. */
+ *  Nothing fails for being slow, except under `--hold`. */
 
 import { cpus, platform, release } from "node:os";
 import { EXIT_CODES, usageFailure } from "../../node/command/failure.ts";
@@ -17,6 +17,8 @@ import { FAST_FINALITY_BENCHES } from "./fast_finality_bench.ts";
 import { FLOOD_BENCH } from "./flood_bench.ts";
 import { FLOODED_PERPS_BENCH } from "./flooded_perps.ts";
 import { Interrupted } from "./harness.ts";
+import type { HoldPlan } from "./orders/hold.ts";
+import { holdOrders, measureOrders, ORDERS_BENCH, type OrdersTiming } from "./orders/index.ts";
 import { measureProcessorTime, PROCESSOR_PLANS, WARM_UP_MS } from "./processor_time.ts";
 import { RECOVERY_BENCHES } from "./recovery.ts";
 import { describeReport, type Figure, machineLineOf, type Report, reportJson, type Section, writeReport } from "./report.ts";
@@ -31,17 +33,28 @@ const CLUSTERS = [
   ...RECOVERY_BENCHES,
   ...FAST_FINALITY_BENCHES,
 ];
-const NAMES = ["calibration", ...[...COMPONENT_BENCHES, ...CLUSTERS, ...PROCESSOR_PLANS].map(({ name }) => name)];
-const ROW_NAMES = ROWS.map(({ name }) => name);
+const NAMES = ["calibration", ...[...COMPONENT_BENCHES, ...CLUSTERS, ORDERS_BENCH, ...PROCESSOR_PLANS].map(({ name }) => name)];
+const ROW_NAMES = [...ROWS, ORDERS_BENCH].map(({ name }) => name);
 const VALIDATORS = { name: "--validators", min: 4, max: 16, fallback: 4 } as const;
 const PAIRS = 3;
 const PAIRS_MAX = 100;
 const SECONDS = 30;
 const SECONDS_MAX = 3_600;
+const STEP_SECONDS = 8;
+const WARM_UP = { name: "--warm-up", min: 0, max: SECONDS_MAX, fallback: 20 } as const;
+const HOLD = { name: "--hold", min: 1, max: 100_000, fallback: 1 } as const;
+const MINUTES = { name: "--minutes", min: 1, max: 1_440, fallback: 30 } as const;
 
 const OPTIONS = {
   only: { type: "string", multiple: true, value: "NAME", about: `${NAMES.join(", ")}; may be repeated` },
-  seconds: { type: "string", value: "N", about: `length of each cluster run (${SECONDS})` },
+  seconds: { type: "string", value: "N", about: `length of each cluster run (${SECONDS}), and of each step of orders (${STEP_SECONDS})` },
+  "warm-up": { type: "string", value: "N", about: `seconds of load before the steps of orders (${WARM_UP.fallback})` },
+  hold: {
+    type: "string",
+    value: "RATE",
+    about: "with --only orders: hold so many orders a second while a validator is killed and restarted",
+  },
+  minutes: { type: "string", value: "N", about: `length of --hold (${MINUTES.fallback}); --seconds gives a shorter one` },
   validators: {
     type: "string",
     multiple: true,
@@ -65,6 +78,8 @@ const USAGE = helpOf(OPTIONS, {
     "npm run bench -- --only loaded --seconds 20",
     "npm run bench -- --only cpu-transfers --validators 4 --validators 16",
     "npm run bench -- --against main --only transfers --only median-200",
+    "npm run bench -- --against 192e7369 --only orders",
+    "npm run bench -- --only orders --hold 2000 --minutes 30",
   ],
 });
 
@@ -75,6 +90,9 @@ interface Options {
   readonly against: string | undefined;
   readonly pairs: number;
   readonly json: boolean;
+  /** Undefined if that part is not wanted. */
+  readonly orders: OrdersTiming | undefined;
+  readonly hold: HoldPlan | undefined;
 }
 
 async function main(args: readonly string[]): Promise<number> {
@@ -97,8 +115,8 @@ function wantedOf<Named extends { readonly name: string }>(all: readonly Named[]
 }
 
 async function compare(against: string, options: Options): Promise<number> {
-  const { seconds, pairs, json } = options;
-  const comparison = await compareWith(against, { rows: wantedOf(ROWS, options), seconds, pairs, say });
+  const { seconds, pairs, orders, json } = options;
+  const comparison = await compareWith(against, { rows: wantedOf(ROWS, options), seconds, pairs, orders, say });
   const machine = describeMachine();
   (json ? process.stderr : process.stdout).write(`${machineLineOf(machine)}\n${describeComparison(comparison)}\n`);
   if (json) process.stdout.write(`${JSON.stringify({ machine, ...comparison }, null, 2)}\n`);
@@ -116,6 +134,17 @@ async function measure(options: Options): Promise<number> {
   for (const bench of wantedOf(CLUSTERS, options)) {
     sections.push(await sectionOf(bench, () => bench.run(options.seconds, say)));
   }
+  const { orders, hold } = options;
+  if (hold !== undefined) {
+    const about = `${hold.perSecond} orders a second for ${hold.seconds} s, across a killed validator`;
+    let failure: string | undefined;
+    const section = await sectionOf({ ...ORDERS_BENCH, about }, async () => {
+      const report = await holdOrders(hold, say);
+      failure = report.failure;
+      return [...report.figures];
+    });
+    sections.push({ ...section, failure: section.failure ?? failure });
+  } else if (orders !== undefined) sections.push(await sectionOf(ORDERS_BENCH, () => measureOrders(orders, say)));
   for (const plan of wantedOf(PROCESSOR_PLANS, options)) {
     for (const validators of options.validators) {
       const about = `${plan.about}, ${validators} validators, closed loop, after ${WARM_UP_MS / 1_000} s of warm-up`;
@@ -164,12 +193,23 @@ function readBenchOptions(args: readonly string[]): Options | undefined {
   const only = (values.only ?? []).map((name) => choiceOf(name, { ...choice, fallback: name }));
   if (values.validators !== undefined && (against !== undefined || wantedOf(PROCESSOR_PLANS, { only }).length === 0))
     throw usageFailure(`--validators is for ${PROCESSOR_PLANS.map(({ name }) => name).join(", ")} alone`);
+  const hasOrders = wantedOf([ORDERS_BENCH], { only }).length > 0;
+  if (values["warm-up"] !== undefined && (!hasOrders || values.hold !== undefined))
+    throw usageFailure("--warm-up is for the steps of orders");
+  if (values.hold !== undefined && (against !== undefined || only.join() !== ORDERS_BENCH.name))
+    throw usageFailure("--hold needs --only orders, and no --against");
+  if (values.minutes !== undefined && (values.hold === undefined || values.seconds !== undefined))
+    throw usageFailure("--minutes needs --hold, and no --seconds");
+  const secondsOr = (fallback: number): number => integerOf(values.seconds, { name: "--seconds", min: 1, max: SECONDS_MAX, fallback });
+  const heldSeconds = secondsOr(60 * integerOf(values.minutes, MINUTES));
   return {
     only,
+    orders: hasOrders ? { seconds: secondsOr(STEP_SECONDS), warmUpSeconds: integerOf(values["warm-up"], WARM_UP) } : undefined,
+    hold: values.hold === undefined ? undefined : { perSecond: integerOf(values.hold, HOLD), seconds: heldSeconds },
     validators: (values.validators ?? [undefined]).map((text) => integerOf(text, VALIDATORS)),
     against,
     pairs: integerOf(values.pairs, { name: "--pairs", min: 1, max: PAIRS_MAX, fallback: PAIRS }),
-    seconds: integerOf(values.seconds, { name: "--seconds", min: 1, max: SECONDS_MAX, fallback: SECONDS }),
+    seconds: secondsOr(SECONDS),
     json: values.json === true,
   };
 }

@@ -8,6 +8,8 @@ import t, { type Test } from "tap";
 import { type CheckoutContext, withCheckout } from "../../scripts/bench/checkout.ts";
 import { runTestnetOf, type TestnetSummary } from "../../scripts/bench/cluster.ts";
 import { compareRow, describeComparison, ROWS, type Row } from "../../scripts/bench/comparison.ts";
+import { judgeHold } from "../../scripts/bench/orders/hold_verdict.ts";
+import { ORDERS_ROW, stepsFor } from "../../scripts/bench/orders/steps.ts";
 import { parseOptions } from "../../testnet/options.ts";
 
 const say = (): void => undefined;
@@ -145,4 +147,44 @@ t.test("withCheckout: nothing usable, the error says why; an installed directory
   mkdirSync(join(repository, "node_modules"));
   t.equal(await rootOf(repository), repository);
   t.ok(existsSync(repository));
+});
+
+t.test("CL33: the row orders: a side without links runs each HTTP step once, and is compared by it", async (t) => {
+  const sideOf = (name: string, hasLinks: boolean) => ({
+    name,
+    run: async (wanted: readonly string[]) =>
+      Object.fromEntries(
+        stepsFor(wanted, { hasLinks }).map(([step, { client }]) => {
+          const value = { link: 8, joined: 50 }[client] ?? 1;
+          return [step, { perSecond: value, medianMs: value, p99Ms: value }];
+        }),
+      ),
+  });
+  const row = await compareRow(ORDERS_ROW, { sides: { ours: sideOf("ours", true), theirs: sideOf("theirs", false) }, pairs: 1, say });
+  t.strictSame(
+    row.figures.map(({ ratio }) => ratio?.median),
+    [1, 8, 50, 8, 8, 8, 1, 1, 1],
+  );
+  t.equal(stepsFor(ORDERS_ROW.args, { hasLinks: false }).length, 6);
+  t.match(describeComparison({ against: "old", seconds: 8, rows: [row] }), /links, 8 a turn: orders\/s +50 +1 +50 +to 192e7369: ≥ 50/);
+});
+
+t.test("CL34: judgeHold: passes a steady run, and names each bound that is missed", async (t) => {
+  const samplesOf = (node: (part: number) => object | undefined) =>
+    Array.from({ length: 20 }, (_, at) => ({ part: at / 20, clientBytes: 1e8, nodes: [{ lag: 1, memoryBytes: 2e8 }, node(at / 20)] }));
+  const load = { perSecond: 99, medianMs: 20, p99Ms: 90, failed: 0 };
+  const fills = { lots: 400, tradedLots: 400, repeated: 0 };
+  const steady = { perSecond: 100, load, samples: samplesOf(() => ({ lag: 3, memoryBytes: 2e8 })), fills: [fills] };
+  t.equal(judgeHold(steady).failure, undefined);
+  for (const [change, failure] of [
+    [{ perSecond: 110 }, /^rate below/],
+    [{ load: { ...load, failed: 1 } }, /^orders that failed/],
+    [{ samples: samplesOf((part) => ({ lag: 3, memoryBytes: 2e8 * (1 + part) })) }, /^growth of a validator's memory$/],
+    [{ samples: samplesOf((part) => ({ lag: 1_000 * part, memoryBytes: 2e8 })) }, /^lag of the indexes/],
+    [{ samples: samplesOf(() => undefined) }, /memory; lag/],
+    [{ fills: [{ ...fills, lots: 200 }] }, /^keys whose fills differ/],
+    [{ fills: [{ ...fills, repeated: 1 }] }, /^fills repeated/],
+    [{ fills: [{ lots: 0, tradedLots: 0, repeated: 0 }] }, /^nothing was traded/],
+  ] as const)
+    t.match(judgeHold({ ...steady, ...change }).failure, failure);
 });

@@ -28,12 +28,18 @@ const traderOf = (account, own = rpc) => createTrader({ rpc: { ...own }, chainId
 let lastId = 0;
 const order = (side: "buy" | "sell") => [placeOrder({ market: 1, side, price: 100_000, size: 200, id: ++lastId })];
 
-const venue = accountFromSeed(createDevAccounts()[0].seed);
-const listing = [1, 2].map((asset) => admitAsset({ asset, grainDigits: 0, unit: 1e6 }));
-t.match(await traderOf(venue).send([...listing, openMarket({ market: 1, base: 2, quote: 1, lot: 1_000, tickValue: 1 })]), RAN);
-for (const account of accounts)
-  t.match(await traderOf(account).send([openSubaccount(), ...[1, 2].map((asset) => deposit({ asset, grains: 1e13 }))]), RAN);
-await until("there is a sealing key", async () => (await rpc.sealing()).value?.type === "live");
+t.test("a market opens, and both accounts deposit", async (t) => {
+  const venue = accountFromSeed(createDevAccounts()[0].seed);
+  const listing = [1, 2].map((asset) => admitAsset({ asset, grainDigits: 0, unit: 1e6 }));
+  t.match(await traderOf(venue).send([...listing, openMarket({ market: 1, base: 2, quote: 1, lot: 1_000, tickValue: 1 })]), RAN);
+  for (const account of accounts)
+    t.match(await traderOf(account).send([openSubaccount(), ...[1, 2].map((asset) => deposit({ asset, grains: 1e13 }))]), RAN);
+  // Without heartbeats, only transactions take the chain to the height at which its sealing key begins.
+  await until("there is a sealing key", async () => {
+    await traderOf(bob).send([deposit({ asset: 1, grains: 1 })]);
+    return (await rpc.sealing()).value?.type === "live";
+  });
+});
 
 t.test("CL28 CL31 CL32: buy: is sealed and proven without a heartbeat, has its fill, and then the chain rests", async (t) => {
   t.match(await traderOf(bob).send(order("sell"), OPEN), RAN);
@@ -56,7 +62,8 @@ t.test("CL28 CL31 CL32: buy: is sealed and proven without a heartbeat, has its f
   const { height, hash } = bought.receipt;
   await until("two headers have followed", async () => (await jsonOf(node, "status")).executedHeight >= height + 2);
   for (let count = 0; count < 10; count++) t.ok((await rpc.receiptProof(hash, { waitMs: 50 })).ok);
-  t.equal((await jsonOf(node, "status")).executedHeight, height + 2);
+  // The second header may be proposed before the first one's block is executed, and then a third is needed.
+  t.ok((await jsonOf(node, "status")).executedHeight <= height + 3);
 });
 
 /** As another program would: this one does not learn of the nonce. It is sealed, so that its proof needs no heartbeat. */

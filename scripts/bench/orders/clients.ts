@@ -1,0 +1,49 @@
+/** One client of the public SDK for each key, as 64 separate bots would have. */
+
+import type { Operation } from "../../../types/transactions/transaction.ts";
+import type { SendOrder } from "./load.ts";
+import type { ClientKind } from "./steps.ts";
+import { describeResult, type Key, MARKET, REQUEST_DEADLINE_MS, type Venue } from "./venue.ts";
+
+/** The same order in ticks and lots, and in decimals. */
+const TERMS = { market: MARKET.market, price: 100_000, size: 200 } as const;
+const DECIMAL_TERMS = { market: MARKET.market, price: "100", size: "0.2" } as const;
+const OPEN = { sealed: false, prove: false, deposit: false } as const;
+
+let lastId = 0;
+
+export const nextOrder = ({ sdk }: Venue, { side }: Key): readonly Operation[] => [sdk.placeOrder({ ...TERMS, side, id: ++lastId })];
+
+/** Returns a function that gives the senders of a kind. They are kept, so later steps find them connected. */
+export function createSenders(venue: Venue): (kind: ClientKind) => readonly SendOrder[] {
+  const { sdk, chainId, keys, urls } = venue;
+  const clients = keys.map(({ account, node }) =>
+    sdk.createClient({ url: urls[node], chainId, account, requestDeadlineMs: REQUEST_DEADLINE_MS }).use(sdk.markets),
+  );
+  const made = new Map<ClientKind, readonly SendOrder[]>();
+
+  function buyerOf(key: Key, at: number, how: object): SendOrder {
+    const { markets } = clients[at] as (typeof clients)[number];
+    return async () => {
+      const { status } = await markets[key.side]({ ...DECIMAL_TERMS, id: ++lastId, ...how });
+      if (status === "accepted") throw new Error("the order came back without its status and fills");
+    };
+  }
+
+  function traderOf(key: Key, kind: ClientKind): SendOrder {
+    const connection = { baseUrl: urls[key.node] as string, deadlineMs: REQUEST_DEADLINE_MS, orderLinks: kind !== "http" };
+    const options = { rpc: sdk.createRpc(connection), chainId, account: key.account, joinOrders: kind === "joined" };
+    const trader = sdk.createTrader(options);
+    return async () => {
+      const result = await trader.send(nextOrder(venue, key), { isSealed: false });
+      if (result.type !== "executed" || result.status.code !== 0) throw new Error(describeResult(result));
+    };
+  }
+
+  return (kind) => {
+    const isBuy = kind === "buy" || kind === "openBuy";
+    const senders = made.get(kind) ?? keys.map((key, at) => (isBuy ? buyerOf(key, at, kind === "buy" ? {} : OPEN) : traderOf(key, kind)));
+    made.set(kind, senders);
+    return senders;
+  };
+}

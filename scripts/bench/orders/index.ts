@@ -1,0 +1,56 @@
+/** CL33: the benchmark `orders` measures what a trader sees: through the public SDK, timed at the client, signing included. */
+
+import process from "node:process";
+import { OWN_RUNTIME, PROJECT_ROOT, scriptArgs } from "../../../node/command/runtimes.ts";
+import type { Checkout } from "../checkout.ts";
+import { runChild } from "../child.ts";
+import type { Side } from "../comparison.ts";
+import { untilInterrupted } from "../harness.ts";
+import { type Figure, figure } from "../report.ts";
+import type { HoldPlan } from "./hold.ts";
+import type { HoldReport } from "./hold_verdict.ts";
+import { STEPS, type StepResults } from "./steps.ts";
+import type { StepsPlan, WorkerPlan } from "./worker.ts";
+
+export const ORDERS_BENCH = { name: "orders", about: "signed orders of 64 keys through the SDK, timed at the client" } as const;
+
+export type OrdersTiming = Omit<StepsPlan, "steps">;
+
+interface Context {
+  readonly say: (line: string) => void;
+  readonly signal: AbortSignal;
+}
+
+/** For the start of the cluster, and for orders that end late. */
+const SPARE_SECONDS = 1_200;
+
+async function runWorker<Result>(plan: WorkerPlan, { say, signal }: Context): Promise<Result> {
+  const seconds = "hold" in plan ? plan.hold.seconds : plan.warmUpSeconds + plan.steps.length * plan.seconds;
+  const args = scriptArgs(OWN_RUNTIME, "scripts/bench/orders/worker.ts", [JSON.stringify(plan)]);
+  const child = { command: process.execPath, args, cwd: PROJECT_ROOT, deadlineMs: 1_000 * (seconds + SPARE_SECONDS) };
+  const { exitCode, output } = await runChild({ ...child, signal, onErrorLine: say });
+  signal.throwIfAborted();
+  if (exitCode !== 0) throw new Error(`the run ended with exit code ${exitCode}; its messages are above`);
+  return JSON.parse(output.at(-1) ?? "") as Result;
+}
+
+/** One run starts one cluster, and takes the names of its steps. */
+export const ordersSideOf = ({ name, root }: Checkout, timing: OrdersTiming, context: Context): Side<StepResults> => ({
+  name,
+  run: (steps) => runWorker({ root, steps, ...timing }, context),
+});
+
+export async function measureOrders(timing: OrdersTiming, say: Context["say"]): Promise<Figure[]> {
+  const plan = { root: PROJECT_ROOT, steps: Object.keys(STEPS), ...timing };
+  const results = await untilInterrupted((signal) => runWorker<StepResults>(plan, { say, signal }));
+  return Object.entries(results).flatMap(([name, { perSecond, medianMs, p99Ms, clientUs, requests, failed }]) => [
+    ...(STEPS[name]?.arrivals.type === "closed"
+      ? [figure(`${name}: orders`, perSecond, "/s"), figure(`${name}: client's CPU for one`, clientUs, "us")]
+      : [figure(`${name}: median`, medianMs, "ms"), figure(`${name}: p99`, p99Ms, "ms")]),
+    figure(`${name}: requests for one`, requests, "requests"),
+    ...(failed === 0 ? [] : [figure(`${name}: failed`, failed, "orders", "0")]),
+  ]);
+}
+
+export const holdOrders = (hold: HoldPlan, say: Context["say"]): Promise<HoldReport> =>
+  untilInterrupted((signal) => runWorker({ root: PROJECT_ROOT, hold }, { say, signal }));

@@ -1,0 +1,66 @@
+/** The process that runs the benchmark `orders` for one checkout, so that each run has a fresh SDK. Its argument is a `WorkerPlan` as JSON,
+ *  and its last line the result. */
+
+import process from "node:process";
+import { setTimeout as pause } from "node:timers/promises";
+import { END_SIGNALS, INTERRUPTED_EXIT_CODE } from "../../../node/command/run.ts";
+import { createSenders } from "./clients.ts";
+import { type HoldPlan, hold } from "./hold.ts";
+import { runLoad } from "./load.ts";
+import { type StepResults, stepsFor } from "./steps.ts";
+import { healthOf, type Venue, withVenue } from "./venue.ts";
+
+export interface StepsPlan {
+  readonly steps: readonly string[];
+  /** Of each step. */
+  readonly seconds: number;
+  readonly warmUpSeconds: number;
+}
+
+export type WorkerPlan = { readonly root: string } & (StepsPlan | { readonly hold: HoldPlan });
+
+/** The next step waits this long at most for the indexes, whose catching up it would otherwise measure. */
+const INDEX_WAIT = { withinMs: 10_000, lagMax: 8 } as const;
+
+const say = (line: string): void => void process.stderr.write(`${line}\n`);
+
+let requestCount = 0;
+const runtimeFetch = fetch;
+globalThis.fetch = (...request) => {
+  requestCount++;
+  return runtimeFetch(...request);
+};
+
+async function runSteps(venue: Venue, { steps, seconds, warmUpSeconds }: StepsPlan): Promise<StepResults> {
+  const { signal } = venue;
+  const sendersOf = createSenders(venue);
+  const warming = warmUpSeconds === 0 ? [] : stepsFor(["HTTP", "links"], venue);
+  for (const [, { client }] of warming)
+    await runLoad(sendersOf(client), {
+      arrivals: { type: "closed", turns: 2, orders: 1 },
+      seconds: warmUpSeconds / warming.length,
+      signal,
+    });
+  const results: Record<string, StepResults[string]> = {};
+  for (const [name, { client, arrivals }] of stepsFor(steps, venue)) {
+    for (const endMs = performance.now() + INDEX_WAIT.withinMs; performance.now() < endMs; await pause(200))
+      if (((await healthOf(venue, 0))?.lag ?? 0) <= INDEX_WAIT.lagMax) break;
+    let orderCount = 0;
+    const counted = sendersOf(client).map((send) => () => {
+      orderCount++;
+      return send();
+    });
+    requestCount = 0;
+    const result = await runLoad(counted, { arrivals, seconds, signal });
+    results[name] = { ...result, requests: requestCount / orderCount };
+    const failures = result.failed === 0 ? "" : `; ${result.failed} failed, the first with ${result.firstFailure}`;
+    say(`    ${name}: ${Math.round(result.perSecond)}/s, median ${result.medianMs} ms, p99 ${result.p99Ms} ms${failures}`);
+  }
+  return results;
+}
+
+// Exit handlers end the validators and remove their files.
+for (const name of END_SIGNALS) process.on(name, () => process.exit(INTERRUPTED_EXIT_CODE));
+const plan = JSON.parse(process.argv[2] ?? "") as WorkerPlan;
+const result = await withVenue<object>(plan.root, (venue) => ("hold" in plan ? hold(venue, plan.hold, say) : runSteps(venue, plan)));
+process.stdout.write(`${JSON.stringify(result)}\n`, () => process.exit(0));
