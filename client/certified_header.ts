@@ -4,17 +4,14 @@
 
 import "./codecs.ts";
 
-import { createNobleSuite } from "../crypto/bls_noble.ts";
 import { type CertificateError, checkCertificate } from "../crypto/certificate.ts";
 import { hashHeader } from "../crypto/hashes.ts";
 import { type BlockHeader, blockHeaderCodec } from "../types/blocks/block.ts";
-import { toHex } from "../types/bytes.ts";
-import { createBoundedMap } from "../types/collections/bounded_map.ts";
 import type { ChainId } from "../types/ids.ts";
 import type { BlsSuite } from "../types/suites.ts";
 import type { ValidatorSetContext } from "../types/votes/validator_set.ts";
 import { type Certificate, certificateCodec } from "../types/votes/vote.ts";
-import { inBackground, loadNativeBls } from "./runtime_crypto.ts";
+import { defaultBls } from "./runtime_bls.ts";
 
 /** Computes a block's hash, for callers that display a proven header. */
 export { hashHeader };
@@ -44,43 +41,6 @@ export function verifyHeader(
 
 export function findCertificateError(certificate: Certificate, header: BlockHeader, trust: ChainTrust): CertificateError | undefined {
   return checkCertificate(certificate, header, { ...trust, bls: trust.bls ?? defaultBls });
-}
-
-type Verifier = NonNullable<ChainTrust["bls"]>;
-
-let noble: BlsSuite | undefined;
-const nativeBls = /* @__PURE__ */ inBackground(loadNativeBls);
-const defaultBls: Verifier = {
-  verifyAggregate(...signed) {
-    const native = nativeBls();
-    if (native !== undefined) return native.verifyAggregate(...signed);
-    noble ??= createNobleSuite();
-    return noble.verifyAggregate(...signed);
-  },
-};
-
-/** Proofs that are under way together name a few headers. */
-const VERIFIED_MAX = 32;
-const remembering = new WeakMap<Verifier, Verifier>();
-
-/** CL30: the same trust, whose signature check is skipped for keys, a message and a signature that have passed it lately. */
-export function withVerifiedSignatures(trust: ChainTrust): ChainTrust {
-  const { bls: inner = defaultBls } = trust;
-  const bls = remembering.get(inner) ?? rememberingOf(inner);
-  remembering.set(inner, bls);
-  return { ...trust, bls };
-}
-
-function rememberingOf(bls: Verifier): Verifier {
-  const verified = createBoundedMap<string, true>(VERIFIED_MAX);
-  return {
-    verifyAggregate(publicKeys, message, signature) {
-      const name = [message, signature, ...publicKeys].map((bytes) => toHex(bytes)).join();
-      if (!verified.has(name) && !bls.verifyAggregate(publicKeys, message, signature)) return false;
-      verified.set(name, true);
-      return true;
-    },
-  };
 }
 
 /** The names in earlier releases. */

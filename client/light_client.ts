@@ -12,7 +12,7 @@ import { signedTransactionCodec, type TransactionPayload } from "../types/transa
 import { certificateCodec } from "../types/votes/vote.ts";
 import { type AccountProofFlaw, verifyAccount } from "./account_proof.ts";
 import type { CertifiedBlock, KeyProof } from "./answers.ts";
-import { type CertificateError, type ChainTrust, verifyHeader, withVerifiedSignatures } from "./certified_header.ts";
+import { type CertificateError, type ChainTrust, verifyHeader } from "./certified_header.ts";
 import { type ChainKnowledge, createChainKnowledge, isBehind, noteProven } from "./chain_knowledge.ts";
 import { createHeaderProver, type ProveHeader } from "./final_headers.ts";
 import { validatorsOf } from "./genesis.ts";
@@ -20,6 +20,7 @@ import type { RpcFailure } from "./http.ts";
 import { type KeyProofFlaw, verifyKeyProof } from "./key_proof.ts";
 import { type ProvenReceipt, verifyReceipt } from "./market_proof.ts";
 import type { Rpc } from "./rpc.ts";
+import { rememberingBls } from "./runtime_bls.ts";
 import {
   type BoundaryError,
   type Checkpoint,
@@ -334,7 +335,7 @@ function createTransactionProofs(rpc: LightClientOptions["rpc"], chain: Chain): 
       const shown = await rpc.receiptProof?.(hash, options);
       if (shown?.ok === true) {
         const known = await chain.trustOf(shown.value);
-        const proven = known.ok ? verifyReceipt(hash, shown.value, withVerifiedSignatures(known.trust)) : known;
+        const proven = known.ok ? verifyReceipt(hash, shown.value, { ...known.trust, bls: rememberingBls(known.trust.bls) }) : known;
         if (!proven.ok) return proven as Refusal;
         const { height, ...codes } = proven.value;
         return { ...proven, value: { height: height as Height, codes } };

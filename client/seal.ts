@@ -18,7 +18,7 @@ import type { Account } from "./keys.ts";
 import { noteSigned } from "./nonces.ts";
 import { expiryError, type PrepareResult } from "./open.ts";
 import { findOperationsError, isUnsigned, type OperationFlaw } from "./operations.ts";
-import { inBackground, loadSodiumSealer } from "./runtime_crypto.ts";
+import { sodiumSealer } from "./runtime_sealer.ts";
 
 /** `badKey`: the key is not a point of the suite's group. */
 export type SealFlaw = OperationFlaw | "fieldOutOfRange" | "expiryOutOfRange" | "gasLimitOutOfRange" | "sizeClassOutOfRange" | "badKey";
@@ -82,7 +82,6 @@ export function feeFor(
   return parameters.feePerTransaction + parameters.feePerOperation * gasLimit;
 }
 
-const sodiumSealer = /* @__PURE__ */ inBackground(loadSodiumSealer);
 let sealer: Sealer | undefined;
 let noble: SealingSuite | undefined;
 

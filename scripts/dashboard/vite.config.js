@@ -53,10 +53,10 @@ const withoutDescriptions = {
   name: "without-descriptions",
   enforce: "pre",
   transform(code, id) {
-    if (!/\/types\/(rpc\/\w+|\w+\/routes|fees\/(forecast|gas_route))\.ts$/.test(id)) return undefined;
+    if (!/\/types\/(rpc\/\w+|\w+\/routes|fees\/(forecast|gas_route)|modules\/declaration_json)\.ts$/.test(id)) return undefined;
     return code
       .replace(/\.(describe|named)\(\s*("[^"\\]*"|'[^'\\]*'),?\s*\)/g, "")
-      .replace(/\b(summary|advice|error|notFound): "[^"\\]*"/g, '$1: ""');
+      .replace(/\b(summary|advice|error|notFound|busy): "[^"\\]*"/g, '$1: ""');
   },
 };
 
@@ -115,6 +115,7 @@ export default {
     alias: [
       { find: /^@chainsafe\/as-sha256$/, replacement: fileOf("../../client/dashboard/proof/sha256.ts") },
       { find: /^lru-cache$/, replacement: fileOf("../../client/dashboard/proof/lru_cache.ts") },
+      { find: /^\.\/runtime_(bls|sealer)\.ts$/, replacement: fileOf("./portable_crypto.ts") },
     ],
   },
 };

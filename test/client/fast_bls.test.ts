@@ -2,9 +2,8 @@
 
 import { bls12_381 } from "@noble/curves/bls12-381.js";
 import t from "tap";
-import { withVerifiedSignatures } from "../../client/certified_header.ts";
 import { loadFastBls } from "../../client/fast_bls.ts";
-import { loadNativeBls } from "../../client/runtime_crypto.ts";
+import { loadNativeBls, rememberingBls } from "../../client/runtime_bls.ts";
 import { createNobleSuite } from "../../crypto/bls_noble.ts";
 
 /** The points with the smallest x that lie on the curves; they are outside the subgroups, as nearly all points are. */
@@ -18,7 +17,7 @@ t.test(
     const fast = await loadFastBls();
     const native = await loadNativeBls();
     const counted = t.captureFn(native.verifyAggregate);
-    const trust = { bls: { verifyAggregate: counted } };
+    const bls = { verifyAggregate: counted };
     const slow = createNobleSuite();
     const secrets = [1, 2, 3].map((byte) => slow.deriveSecretKey(new Uint8Array(32).fill(byte)));
     const keys = secrets.map(slow.publicKeyOf);
@@ -49,8 +48,7 @@ t.test(
       t.equal(verdict, name === "right" || name === "again", name);
       t.equal(verdict, slow.verifyAggregate(publicKeys, text, proof), `${name}, by the other one`);
       t.equal(verdict, native.verifyAggregate(publicKeys, text, proof), `${name}, by blst`);
-      for (const time of ["once", "twice"])
-        t.equal(verdict, withVerifiedSignatures(trust).bls.verifyAggregate(publicKeys, text, proof), time);
+      for (const time of ["once", "twice"]) t.equal(verdict, rememberingBls(bls).verifyAggregate(publicKeys, text, proof), time);
     }
     t.equal(counted.calls.length, 1 + 2 * (cases.length - 2), "the right one is checked once, and each wrong one every time");
   },

@@ -6,7 +6,7 @@ import { accountFromSeed } from "../../../client/keys.ts";
 import { admitAsset, deposit, openMarket, openSubaccount } from "../../../client/market_operations.ts";
 import { markets } from "../../../client/markets/index.ts";
 import { releaseNonce } from "../../../client/nonces.ts";
-import { loadSodiumSealer } from "../../../client/runtime_crypto.ts";
+import { loadSodiumSealer } from "../../../client/runtime_sealer.ts";
 import { nobleSealing, sealTransaction } from "../../../client/seal.ts";
 import { DEFAULT_PARAMETERS } from "../../../node/config/genesis_file.ts";
 import { jsonOf, until } from "../../../test/released/local_nodes.ts";

@@ -1,0 +1,22 @@
+/** CL29: seals with libsodium. */
+
+import { createCiphertexts } from "../crypto/sealing/ciphertext.ts";
+import { createLagrange } from "../crypto/sealing/lagrange.ts";
+import { createSodiumGroup, type SodiumModule } from "../crypto/sealing/sodium_group.ts";
+import type { SealingSuite } from "../types/sealing/sealing.ts";
+import { inBackground, loadPackage } from "./runtime_packages.ts";
+
+type Sealer = Pick<SealingSuite, "suite" | "seal" | "isPublicKey">;
+
+/** Undefined until libsodium is loaded, and wherever it does not load. */
+export const sodiumSealer: () => Sealer | undefined = /* @__PURE__ */ inBackground(loadSodiumSealer);
+
+export async function loadSodiumSealer(): Promise<Sealer> {
+  const { default: sodium } = await loadPackage<{ readonly default: SodiumModule & { readonly ready: Promise<void> } }>(
+    "libsodium-wrappers-sumo",
+  );
+  await sodium.ready;
+  const group = createSodiumGroup(sodium);
+  const { seal } = createCiphertexts(group, createLagrange(group));
+  return { suite: group.suite, seal, isPublicKey: (publicKey) => group.parsePoint(publicKey) !== undefined };
+}
