@@ -132,6 +132,7 @@ export function createLedgerWithLimits(options: LedgerOptions, limits: LedgerLim
       spending: (bytes, start, end) => spendingOfOpen(bytes, start, end, executor.terms),
       hidesSpending: (bytes, start, end) => openHidesSpending(bytes, start, end, executor.terms),
       urgentClaims: (bytes, start, end) => executor.urgency.claimsOf(bytes, start, end),
+      hookSignatureCount: () => executor.urgency.signatureCount,
     },
     query: createQuery(() => executor.dispatch.queries, reads),
     execute(block) {

@@ -43,6 +43,8 @@ export class Frame {
   access: Access | undefined;
   workLeft = 0;
   readonly work = new WorkMeter();
+  /** MK20: the signatures that modules have checked in this process. No block depends on it. */
+  signatureCount = 0;
   /** GW5: the running code has a cache, so nothing of MK7 counts. */
   isCached = false;
   #counts: Metering["counts"] = "own";

@@ -26,6 +26,10 @@ export class UrgencyReader {
     this.#transactions = transactions;
   }
 
+  get signatureCount(): number {
+    return this.#long.runtime.frame.signatureCount;
+  }
+
   /** One claim for each operation. Undefined: the bytes, which may be anything, are not an urgent transaction in the present state. */
   claimsOf(bytes: Uint8Array, start: number, end: number): readonly UrgentClaim[] | undefined {
     if (!hasUrgentKinds(bytes, start + OPERATIONS_AT, end, this.#parts) || !readOpen(bytes, start, end, this.#fields)) return undefined;
@@ -34,7 +38,10 @@ export class UrgencyReader {
     reader.loadUnhashed(bytes, start, end);
     this.#long.runtime.setBlock(this.#lastBlock);
     const claims: UrgentClaim[] = [];
+    const { signatureCount } = this;
     for (let first = 0, next = 0; first < reader.operationCount; first = next) {
+      // The transaction's own signature may be false, so nobody pays for those that a hook checks.
+      if (this.signatureCount > signatureCount) return undefined;
       const at = PAYLOAD.operations + first * OPERATION.words;
       const kind = (reader.words[at] as number) & 0xff;
       next = kind === LONG_KINDS.head ? this.#long.endOf(first) : first + 1;

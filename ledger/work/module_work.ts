@@ -83,9 +83,10 @@ export function meteringOf<Bounds extends Readonly<Record<"operation" | "beginBl
 
 /** GW4. */
 export const verifierOf =
-  (verify: VerifyEd25519, work: Work): VerifyEd25519 =>
+  (verify: VerifyEd25519, work: Work, frame: Frame): VerifyEd25519 =>
   (publicKey, message, signature) => {
     work.charge(SIGNATURE_WORK);
+    frame.signatureCount++;
     return verify(publicKey, message, signature);
   };
 

@@ -91,6 +91,7 @@ function createUrgentAdmission(machine: Machine): UrgentAdmission {
   const checks = new UrgentChecks({
     verifyEd25519,
     isUrgentBatch: (transactions) => isUrgentBatch({ plain }, transactions),
+    hookSignatureCount: () => plain.hookSignatureCount?.() ?? 0,
     validatorCount: () => validatorCountOf(machine),
     nowMs: () => performance.now(),
   });

@@ -34,18 +34,21 @@ export class UrgentAdmission {
 
   request(): UrgentRequest {
     // A check costs about as much as a request, so one wasted check for each request gives a forger nothing.
-    let hasForged = false;
+    let hasWasted = false;
     return {
       enter: ({ transaction, signature }, { isRefused }) => {
-        if (hasForged || signature === undefined || !(isRefused || this.checks.isBacklogged)) return undefined;
+        if (hasWasted || signature === undefined || !(isRefused || this.checks.isBacklogged)) return undefined;
+        const before = this.checks.hookSignatureCount;
         const room = this.#roomFor(transaction);
+        // What a hook has checked is wasted too, unless the transaction passes.
+        hasWasted = this.checks.hookSignatureCount > before;
         if (room === undefined) return undefined;
         const names = [room.group, `${room.group}/${transaction.sender}`, `${transaction.sender} ${transaction.nonce}`] as const;
         if (this.#countOf(names[0]) >= room.ofGroup || this.#countOf(names[1]) >= room.ofSender) return undefined;
         // M2: of those with one nonce only one pays, so only one gets a check here.
         if (this.#countOf(names[2]) > 0) return undefined;
-        hasForged = !this.checks.isValid(signature);
-        if (hasForged) return "forged";
+        hasWasted = !this.checks.isValid(signature);
+        if (hasWasted) return "forged";
         if (isRefused) this.pastLimitCount++;
         this.#add(names, 1);
         return { leave: () => this.#add(names, -1) };

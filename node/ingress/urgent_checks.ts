@@ -13,6 +13,8 @@ export interface UrgentChecksOptions {
   readonly verifyEd25519: VerifyEd25519;
   /** Whether a peer's transactions are a batch of urgent ones. */
   readonly isUrgentBatch: (transactions: readonly Uint8Array[]) => boolean;
+  /** As in `PlainReader`. */
+  readonly hookSignatureCount: () => number;
   readonly validatorCount: () => number;
   readonly nowMs: () => number;
 }
@@ -38,6 +40,11 @@ export class UrgentChecks {
 
   get isBacklogged(): boolean {
     return this.#count >= BACKLOG_CHECKS_MIN;
+  }
+
+  /** Grows by the signatures that modules check to tell whether a transaction is urgent (MK20). */
+  get hookSignatureCount(): number {
+    return this.#options.hookSignatureCount();
   }
 
   /** The transactions of these checks are on their way to the replica until the result is called. */
@@ -70,10 +77,12 @@ export class UrgentChecks {
     const { isUrgentBatch, validatorCount, nowMs } = this.#options;
     const budget = this.#budgets.get(peer) ?? createBudget({ perSecond: CHECKS_PER_SECOND, burst: CHECKS_BURST, nowMs: nowMs() });
     this.#budgets.set(peer, budget);
-    if (budget.waitMs(nowMs()) > 0 || !isUrgentBatch(transactions) || this.isBehind(checks)) return false;
+    if (budget.waitMs(nowMs()) > 0) return false;
+    const before = this.hookSignatureCount;
+    const mayPass = isUrgentBatch(transactions) && !this.isBehind(checks);
     const weight = peer === "relays" ? 1 : Math.max(1, validatorCount() / VALIDATOR_BUDGETS_MAX);
-    budget.spend(weight * checks.length, nowMs());
-    return checks.every((check) => this.isValid(check));
+    budget.spend(weight * (this.hookSignatureCount - before + (mayPass ? checks.length : 0)), nowMs());
+    return mayPass && checks.every((check) => this.isValid(check));
   }
 }
 

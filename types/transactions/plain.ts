@@ -40,6 +40,8 @@ export interface PlainReader {
   /** MK20: one claim for each operation of a transaction that is urgent in the present state and passes `check`; otherwise undefined. Like
    *  `read`, it takes any bytes. Left out by an application without urgent operations. */
   readonly urgentClaims?: ((bytes: Uint8Array, start: number, end: number) => readonly UrgentClaim[] | undefined) | undefined;
+  /** W7: a counter that grows by the signatures that a call of `urgentClaims` checks. */
+  readonly hookSignatureCount?: (() => number) | undefined;
 }
 
 /** An application without a reader leaves everything to `parse`. */

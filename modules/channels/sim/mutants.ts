@@ -163,4 +163,14 @@ export const MUTANTS: readonly Mutant[] = [
     replace: ";",
     what: "One channel can send states at the floors for ever.",
   },
+  {
+    class: "channels",
+    test: "modules/channels/test/rules.test.ts",
+    file: "ledger/modules/urgency.ts",
+    name: "hooks-check-every-signature",
+    rule: "MK20",
+    find: "      if (this.signatureCount > signatureCount) return undefined;\n",
+    replace: "",
+    what: "One forged transaction makes a node check 64 signatures.",
+  },
 ];

@@ -204,6 +204,22 @@ t.test("CH12: from revision 1 a state is urgent if it would win within the perio
   }
 });
 
+t.test("CH12, MK20: many states in one transaction are ordinary, and only the first has its signatures checked", async (t) => {
+  const revision = { state: revisionState, parameters: { recordDeposit: 0n, recordsMax: 0 } };
+  const chain = openModuleChain([revision, { state, parameters: { deposit: 1n, periodMsMin: 1 } }], NATIVE_ROUTINES);
+  const terms = { provider: chain.account("provider"), clientKey, providerKey, asset0: 1, asset1: 1, periodMs: 1_000 };
+  const quotes = [1, 2, 3].map((channel) => {
+    chain.as("client").channelOpen({ ...terms, amount0: 1n, amount1: 1n });
+    chain.as("provider").channelJoin({ channel, amount0: 1n, amount1: 1n });
+    const fields = { channel, version: 1, hash: stateHashOf({ net: ZEROS, salt: ZEROS }), isFinal: false, expiryMs: 2 ** 50, net: ZEROS };
+    const [clientSignature, providerSignature] = SEEDS.map((seed) => suite.signerOf(seed)(stateSigningBytes(chain.ledger.chainId, fields)));
+    return slotsOf(channels, "channelSubmitQuote", { ...fields, clientSignature, providerSignature });
+  });
+  const ask = (slots) => [urgentClaimsOf(chain.ledger, chain.account("client"), slots)?.length, chain.ledger.plain.hookSignatureCount()];
+  t.same(ask(quotes[0]), [1, 2]);
+  t.same(ask(quotes.flat()), [undefined, 4]);
+});
+
 t.test("CH14: a provider and a tower keep the fees of 20 moves for each channel, at the highest prices", async (t) => {
   const dimensions = (value) => ({ transaction: value, gas: value, sealed: 0, blob: 0 });
   const quote = { floors: dimensions(1), prices: dimensions(1), targets: dimensions(9), weights: [] };

@@ -1,5 +1,6 @@
 /** Urgent transactions on their way into a node and out to its peers. A transaction is [number, sender]. Numbers from 100 are urgent, and
- *  those from 200 are forged. The workers respond only when the test says so. */
+ *  those from 200 are forged. For those from 50 to 99 a hook checks two signatures in vain. The workers respond only when the test
+ *  says so. */
 
 import t from "tap";
 import { createAdmissionControl } from "../../../node/ingress/admission_control.ts";
@@ -24,14 +25,19 @@ const parse = (bytes) => ({
 const FLOOD = Array.from({ length: 20 }, (_, index) => bytesOf(index + 1));
 
 function node({ validatorCount = 4, ...change } = {}) {
-  const state = { isClosed: false, checkedHere: 0, jobs: [], arrived: [], penalties: 0 };
+  const state = { isClosed: false, checkedHere: 0, jobs: [], arrived: [], penalties: 0, checkedByHooks: 0 };
+  const isUrgent = ([number]) => {
+    if (number >= 50 && number < 100) state.checkedByHooks += 2;
+    return number >= 100;
+  };
   const checks = new UrgentChecks({
     verifyEd25519: (_, [number]) => ++state.checkedHere > 0 && number < 200,
-    isUrgentBatch: (transactions) => transactions.some(([number]) => number >= 100),
+    isUrgentBatch: (transactions) => transactions.some(isUrgent),
+    hookSignatureCount: () => state.checkedByHooks,
     validatorCount: () => validatorCount,
     nowMs: () => 0,
   });
-  const urgent = new UrgentAdmission(checks, ({ bytes }) => (bytes[0] >= 100 ? { group: "all", ofGroup: 3, ofSender: 2 } : undefined));
+  const urgent = new UrgentAdmission(checks, ({ bytes }) => (isUrgent(bytes) ? { group: "all", ofGroup: 3, ofSender: 2 } : undefined));
   const verify = (all, done) => {
     const respond = () => done(all.map(({ message }) => ({ isValid: message[0] < 200 })));
     if (all.length === 0) respond();
@@ -72,6 +78,15 @@ t.test("W7: a forger gets one check for each request, and takes no room", async 
   t.same(await codesOf(bytesOf(200, 7), bytesOf(201, 7), bytesOf(202, 7)), ["badSignature", "busy", "busy"]);
   t.equal(state.checkedHere, 1);
   t.same(await codesOf(bytesOf(100, 7), bytesOf(101, 7)), ["accepted", "accepted"]);
+});
+
+t.test("W7: signatures that hooks check in vain end a request's checks, and use up a peer's budget", async (t) => {
+  const { state, codesOf, urgent } = node();
+  state.isClosed = true;
+  const vain = Array.from({ length: 50 }, (_, index) => bytesOf(50 + index));
+  t.same([new Set(await codesOf(...vain)), state.checkedByHooks], [new Set(["busy"]), 2]);
+  for (let round = 0; round < 20; round++) urgent.checks.passes("relays", vain, vain.map(signatureOf));
+  t.equal(state.checkedByHooks, 2 + 3 * 100, "three batches exceed the burst of 256");
 });
 
 t.test("W7: copies of a transaction, which pay one fee together, get one check and one place", async (t) => {
