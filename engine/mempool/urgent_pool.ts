@@ -3,6 +3,8 @@
  *  FE7 A key has a few holders, one for each sender. Each part has a bound for each group, within which senders take turns. */
 
 import type { ParsedTransaction } from "../../types/application.ts";
+import { BLOCK_GAS_MAX } from "../../types/fees/prices.ts";
+import { TRANSACTION_GAS } from "../../types/fees/work.ts";
 import type { MonotonicMs, TransactionHash, ValidatorIndex } from "../../types/ids.ts";
 import type { UrgentClaim, UrgentRoom } from "../../types/transactions/urgency.ts";
 import type { AddResult } from "./open_pool.ts";
@@ -20,6 +22,8 @@ export interface UrgentSelection {
   /** Of the whole block. */
   readonly countMax: number;
   readonly bytesMax: number;
+  /** FE13. Left out while the bytes of a block bound its gas. */
+  readonly gasOf?: ((transaction: ParsedTransaction) => number) | undefined;
   /** True for a transaction that an ancestor contains, or that has expired. */
   readonly isExcluded: (transaction: ParsedTransaction) => boolean;
 }
@@ -138,7 +142,7 @@ export class UrgentPool {
   }
 
   /** FE6: what a block takes first. Within a part the groups take turns, and within a group the senders. Nothing is removed. */
-  select({ countMax, bytesMax, isExcluded }: UrgentSelection): readonly UrgentEntry[] {
+  select({ countMax, bytesMax, gasOf, isExcluded }: UrgentSelection): readonly UrgentEntry[] {
     if (this.#count === 0) return [];
     const firstNonces = new Map<string, number>();
     const ready = [...this.#entries.values()].filter(({ transaction, claims }) => {
@@ -153,11 +157,16 @@ export class UrgentPool {
     const taken = new Set<Entry>();
     for (const entries of parts.values()) {
       const own = { count: reserve.count / parts.size, bytes: reserve.bytes / parts.size };
+      let gasLeft = BLOCK_GAS_MAX / 2 / parts.size;
       const groups = [...Map.groupBy(entries, ({ group }) => group).values()];
       const bySender = groups.map((group) => inTurns(Map.groupBy(group, ({ transaction }) => transaction.sender).values()));
       for (const entry of inTurns(bySender)) {
         const { length } = entry.transaction.bytes;
         if (own.count <= 0 || own.bytes <= 0 || left.count === 0 || length > left.bytes) break;
+        // Count and bytes bound the gas of envelopes and slots. It is left out, or costly operations could keep cancels out.
+        const gas = Math.max(0, (gasOf?.(entry.transaction) ?? 0) - TRANSACTION_GAS - entry.transaction.operationCount);
+        if (gas > 0 && gasLeft <= 0) continue;
+        gasLeft -= gas;
         taken.add(entry);
         for (const room of [own, left]) {
           room.count--;

@@ -67,8 +67,10 @@ export interface UrgentBlock {
   readonly isCarried: (hash: TransactionHash) => boolean;
 }
 
-export function selectUrgent({ urgent }: Context, { height, countMax, bytesMax, isCarried }: UrgentBlock): readonly UrgentEntry[] {
-  return urgent.select({ countMax, bytesMax, isExcluded: ({ hash, expiryHeight }) => expiryHeight < height || isCarried(hash) });
+export function selectUrgent(context: Context, { height, countMax, bytesMax, isCarried }: UrgentBlock): readonly UrgentEntry[] {
+  const { urgent, application } = context;
+  const gasOf = urgent.count === 0 ? undefined : application.query("gasCounter");
+  return urgent.select({ countMax, bytesMax, gasOf, isExcluded: ({ hash, expiryHeight }) => expiryHeight < height || isCarried(hash) });
 }
 
 /** FE6: what a bid may not leave out. Other parts do not count, since a peer could keep a transaction from the builders. */

@@ -2,6 +2,7 @@
 
 import t from "tap";
 import { GROUP_TRANSACTIONS_MAX, KEY_HOLDERS_MAX, SENDER_TRANSACTIONS_MAX, UrgentPool } from "../../../engine/mempool/urgent_pool.ts";
+import { TRANSACTION_GAS } from "../../../types/fees/work.ts";
 
 function open() {
   const pooled = new Set();
@@ -77,6 +78,17 @@ t.test("FE6: half of a block, in equal parts, with groups and senders in turn", 
   t.equal(sendersOf(select({ countMax: 16 })), "xxxxaabr");
   t.equal(sendersOf(select({ bytesMax: 1_200 })), "xxxabr");
   t.equal(sendersOf(select({ countMax: 8, isExcluded: ({ sender }) => sender === "x" })), "aabr");
+});
+
+t.test("FE6: costly operations come first only with half of a block's gas, and leave cancels their place", async (t) => {
+  const { add, select } = open();
+  for (const [sender, options] of [
+    ["a", { group: "states" }],
+    ["x", { group: "states", part: 3 }],
+    ["c", {}],
+  ])
+    for (let index = 0; index < 6; index++) add(sender, options).operationCount = 1;
+  t.equal(sendersOf(select({ gasOf: ({ sender }) => TRANSACTION_GAS + (sender === "c" ? 1 : 16_385) })), "aaxxcccccc");
 });
 
 t.test("FE6: an urgent transaction waits for its sender's earlier ordinary one, and not for a later one", async (t) => {
