@@ -34,7 +34,7 @@ export interface OfferRequest extends FeeOptions {
   readonly transactionKind?: number | undefined;
   /** X28: a sealed one whose fee must not show its content. */
   readonly isPadded?: boolean | undefined;
-  /** The gas that the sender's own declarations give an urgent call. The default cap allows for it. */
+  /** The gas that the sender's own declarations give an urgent call. The default cap allows for it, unless the call is sealed. */
   readonly declaredGas?: number | undefined;
   /** What the sender has of the fee asset, if that is known. */
   readonly available?: bigint | undefined;
@@ -65,7 +65,7 @@ export function offerFor(request: OfferRequest): bigint | FeeError {
   const slotGas = Math.min(CAP_GAS_PER_SLOT, Math.max(1, ...hidden.map((weight) => weight.gas)));
   const gas = Math.max(slots * slotGas, quote === undefined ? 0 : gasOf(operations, quote, request));
   const cost = (prices: PerDimension, used = gas): bigint => BigInt(costAt(prices, used, kind === "sealed" ? "sealed" : "open"));
-  const capGas = Math.min(gas, Math.max(CAP_GAS_PER_SLOT * slots, request.declaredGas ?? 0));
+  const capGas = Math.min(gas, Math.max(CAP_GAS_PER_SLOT * slots, kind === "sealed" ? 0 : (request.declaredGas ?? 0)));
   const cap = ownCap ?? BigInt(PRICE_MULTIPLE_MAX) * cost(firstFloorsOf(genesis), capGas);
   const needed = cost(quote === undefined ? fixedPrices(genesis.parameters) : kind === "urgent" ? quote.floors : quote.prices);
   if (needed > cap) return "feeAboveCap";

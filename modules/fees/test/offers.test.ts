@@ -39,6 +39,11 @@ t.test("FE16: the offer follows the advice, and never passes the cap", async (t)
     ["a node that claims high prices", offer({}, { prices: pricesOf(2 ** 50) }), "feeAboveCap"],
     ["more gas than the cap allows for", offer({}, heavy), "feeAboveCap"],
     ["the same, declared for an urgent call", offer({ declaredGas: 20_000 }, heavy), 60_080n],
+    [
+      "sealed, with false advice",
+      offer({ declaredGas: 20_000, kind: "sealed" }, { ...heavy, advisedSealed: pricesOf(2 ** 50) }),
+      1_024n * 59n,
+    ],
     ["a poor sender", offer({ available: 200n }), 50n],
     ...["", "-1", "0.001", "ten", 5].map((feeCap) => [`the cap ${JSON.stringify(feeCap)}`, offer({ feeCap }), "badFee"]),
   ];
