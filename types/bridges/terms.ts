@@ -53,6 +53,10 @@ export const BLOCK_CALL_GAS_MAX = 2 * CALL_GAS_MAX;
 /** BR36: a call takes one record of the outbox for so much of its gas limit, unless its slots take more. */
 export const RECORD_GAS = 512;
 
+/** BR77: the last records of an outbox are for senders that have none of its newest packets. */
+export const RESERVED_RECORDS = 128;
+export const NEWEST_PACKETS = 16;
+
 /** The most entries in the response to a query. */
 export const LISTED_MAX = 350;
 

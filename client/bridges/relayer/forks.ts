@@ -36,19 +36,21 @@ interface Since {
 }
 
 /** Returns true if all that the end has accepted since then is on the peer's chain. With `sinceMs` 0 it also looks again at what it has
- *  cleared. Throws ClientError for what it cannot tell or prove, after it has looked at all the rest. */
-export type CheckHeaders = (end: BridgeRecord, options: { readonly sinceMs: number }) => Promise<boolean>;
+ *  cleared. `timeMs` is the end's block time. Throws ClientError for what it cannot tell or prove, after it has looked at all the rest. */
+export type CheckHeaders = (end: BridgeRecord, times: { readonly sinceMs: number; readonly timeMs: number }) => Promise<boolean>;
 
 /** Most rounds find a few events, and each has a header and a certificate. */
 const PAGE_COUNTS = { first: 10, later: 100 } as const;
+/** BR73: from this age on, a header that the peer's node has not reached is reported. */
+const UNDECIDED_MS_MAX = 60_000;
 const STATUS = select(statusRoute.response, ["finalHeight", "oldestHeight", "revision?"]);
 const PAUSE_ADVICE = "It has no claim paid meanwhile. Unless another relayer can tell, have the guardian pause the bridge.";
 
 export function createHeaderCheck(direction: Direction): CheckHeaders {
   /** The events of the target's blocks up to this one are done with. */
   let checkedHeight = 0;
-  return async (end, { sinceMs }) => {
-    const round = new Round(direction, end);
+  return async (end, { sinceMs, timeMs }) => {
+    const round = new Round(direction, end, timeMs);
     // The checkpoint has the peer's time, which may be ahead.
     const since = { height: sinceMs === 0 ? 0 : checkedHeight, timeMs: Math.max(sinceMs, end.checkpointMs - HEADER_AHEAD_MS_MAX) };
     const newest = await round.checkEvents(since).catch((error: unknown) => round.fail(error));
@@ -61,12 +63,14 @@ export function createHeaderCheck(direction: Direction): CheckHeaders {
 class Round {
   readonly #direction: Direction;
   readonly #end: BridgeRecord;
+  readonly #timeMs: number;
   #verdict: Verdict = "clear";
   #failure: ClientError | undefined;
   #peer: PeerChain | undefined;
 
-  constructor(direction: Direction, end: BridgeRecord) {
+  constructor(direction: Direction, end: BridgeRecord, timeMs: number) {
     this.#direction = direction;
+    this.#timeMs = timeMs;
     this.#end = end;
   }
 
@@ -152,8 +156,9 @@ class Round {
     const isTrueSet = trust !== undefined && trust.validators.hash === (await this.#setHashOf(accepted.epoch));
     const witness = isTrueSet ? await this.#peer.witnessAgainst(accepted, { trust, sinceMs: this.#end.checkpointMs }) : undefined;
     if (witness !== undefined) return freeze(this.#direction, accepted, witness);
-    if (own === undefined) return "undecided";
+    if (own === undefined && this.#timeMs - accepted.timeMs < UNDECIDED_MS_MAX) return "undecided";
     const what = `This end has accepted a header for the peer's height ${accepted.height}`;
+    if (own === undefined) throw refusal("headerUnchecked", `${what}, which the peer's node has not reached. ${PAUSE_ADVICE}`);
     if (own === "pruned") throw refusal("headerUnchecked", `${what}, which the peer's node has pruned. Use an archive. ${PAUSE_ADVICE}`);
     throw refusal("forkUnproven", `${what} that is not the peer's, and the relayer finds no proof of it. ${PAUSE_ADVICE}`);
   }
@@ -181,7 +186,12 @@ async function freeze(direction: Direction, accepted: Accepted, witness: Finalit
   // One header is enough against the highest accepted one, or against a closing block.
   const evidence = evidenceCodec.encode(evidenceBytesOf(both) <= EVIDENCE_BYTES_MAX ? both : { chainId, finalities: [witness] });
   const fork = target.raw.operations.fork({ bridge: target.bridge, evidence });
-  const { height } = await target.client.send([fork], { ...RELAYING, urgent: true, signal });
+  const { height } = await target.client.send([fork], { ...RELAYING, urgent: true, signal }).catch((error: unknown) => {
+    if (!(error instanceof ClientError)) throw error;
+    // BR76. The type stays, since the relayer's pause depends on it (BR50).
+    const advice = `The proof of a forged header has not got through (${error.reason}). Have the guardian pause the bridge.`;
+    throw new ClientError(advice, { type: error.type, reason: "forkUnproven", advice, cause: error });
+  });
   report({ type: "fork", height, peerHeight: accepted.height });
   return "frozen";
 }

@@ -25,7 +25,7 @@ export function createWatcher(direction: Direction): (nowMs: number) => Promise<
     if (packets === "true") trueHead = end.receivedHead;
     // A halt does not use up the hold, so a forgery with an open claim can be older than any look back.
     const sinceMs = packets === "forged" ? 0 : Math.max(1, status.timeMs - Math.max(LOOK_BACK_MS_MIN, status.holdMs));
-    if (!(await checkHeaders(end, { sinceMs }))) return WATCH_MS;
+    if (!(await checkHeaders(end, { sinceMs, timeMs: status.timeMs }))) return WATCH_MS;
     if (packets === "forged")
       throw refusal("forkUnproven", "This end has run packets that its peer has not sent. Have the guardian pause the bridge.");
     if (end.receivedHead === trueHead && end.state === "open" && end.openClaims > 0) await payClaims(nowMs, end.nextClaim);

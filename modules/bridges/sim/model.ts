@@ -65,7 +65,7 @@ export class EndModel {
   #timeMs = 0;
   #disputeMs = 0;
   #blockGas = 0;
-  #countsRunningGas = false;
+  #hasPricedQueues = false;
   #hasFloor = false;
   /** BR70. Before the change it follows the highest header. */
   #floor: BlockHeader | undefined;
@@ -76,7 +76,7 @@ export class EndModel {
 
   beginBlock(timeMs: number, { pricedBridgeQueues, recentBridgeHeaders }: Changes): void {
     this.#hasFloor = recentBridgeHeaders;
-    this.#countsRunningGas = pricedBridgeQueues;
+    this.#hasPricedQueues = pricedBridgeQueues;
     const seconds = BigInt(Math.floor(timeMs / 1_000) - Math.floor(this.#timeMs / 1_000));
     for (const route of this.#routes.values()) refill(route, seconds * route.ratePerSecond);
     this.#disputeMs += Math.min(timeMs - this.#timeMs, DISPUTE_STEP_MS_MAX);
@@ -128,6 +128,8 @@ export class EndModel {
     if (this.#highest === undefined) return "there has been no relay yet";
     const records = this.#sent.slice(this.#settled).reduce((sum, packet) => sum + recordsOf(packet), recordsOf(draft));
     if (records > OUTBOX_RECORDS) return `the outbox would have ${records} records`;
+    const hasSentLately = this.#sent.slice(Math.max(this.#settled, this.#sent.length - 16)).some((packet) => packet.sender === sender);
+    if (this.#hasPricedQueues && records > OUTBOX_RECORDS - 128 && hasSentLately) return "the last records are for other senders";
     if (amount > 0n && amount < (this.#routes.get(asset)?.amountMin ?? amount + 1n)) return "no route takes this amount";
     if (isFromMarkets === true ? !isOk : amount > (this.#balanceOf(sender, asset) ?? 0n)) return "the sender lacks the tokens";
     if (isFromMarkets !== true) this.#credit(sender, asset, -amount);
@@ -178,7 +180,7 @@ export class EndModel {
     for (const { result } of results) this.#settle(result);
     for (const packet of packets) {
       // BR36. The clients' pledges and gas limits are too small to count, and no relay comes near its work (BR38).
-      const gas = this.#countsRunningGas ? Number(this.#timeMs < packet.deadlineMs) * packet.payments.length : packet.gas;
+      const gas = this.#hasPricedQueues ? Number(this.#timeMs < packet.deadlineMs) * packet.payments.length : packet.gas;
       if (this.#blockGas + gas > BLOCK_GAS_MAX) break;
       this.#blockGas += gas;
       const result = this.#receive(packet, observed);

@@ -41,6 +41,8 @@ export function send(context: BridgesContext, { bridge, asset, amount, validMs }
   if (validMs === 0 || validMs > terms.VALID_MS_MAX) return "badDeadline";
   if (content.kind === "call" && !isCall(content)) return "badCall";
   if (record.records + records > terms.OUTBOX_RECORDS) return "bridgeFull";
+  const isReserved = context.changes.pricedBridgeQueues && record.records + records > terms.OUTBOX_RECORDS - terms.RESERVED_RECORDS;
+  if (isReserved && hasSentLately(end)) return "bridgeFull";
   if (!context.changes.pricedBridgeQueues && record.openClaims >= terms.OPEN_CLAIMS_MAX) return "bridgeFull";
   const tokens = content.kind === "call" && amount === 0n ? NO_TOKENS : lock(end, { asset, amount, kind: content.kind });
   if (typeof tokens === "string") return tokens;
@@ -58,6 +60,13 @@ export function send(context: BridgesContext, { bridge, asset, amount, validMs }
   context.emit.sent({ ...key, ...packet, to: payeeOf(bridge, packet) });
   context.remote.requestHeader();
   return "ok";
+}
+
+/** BR77: whether one of the newest packets that wait is the sender's. */
+function hasSentLately({ context: { tables, sender }, bridge, record }: End): boolean {
+  for (let packet = Math.max(record.settled, record.sent - terms.NEWEST_PACKETS); packet < record.sent; packet++)
+    if (tables.outbox.get({ bridge, packet })?.sender === sender.id) return true;
+  return false;
 }
 
 /** BR2, BR36: the records of the outbox that a packet takes. */

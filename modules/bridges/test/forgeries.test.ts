@@ -32,6 +32,32 @@ async function unfrozenOf(t, end, node, { epoch, relayed }) {
   return unfrozen;
 }
 
+t.test("BR73: a true claim is paid only if the watcher can tell that it is true", async (t) => {
+  const end = new WatchedEnd({ revision: 1 });
+  end.reset();
+  end.submit("relay", end.trueAt(20), end.proofs.all);
+  end.home.dispute(HOLD_MS);
+  for (const node of [{ oldestHeight: 17 }, { hasHistory: false }, { fromHeight: 9 }]) t.same(await end.watch(node), ["headerUnchecked"]);
+  t.same(await end.watch(), ["claim ok"]);
+});
+
+t.test("BR73: a forgery above a chain that has stopped has no proof, and is reported after a minute", async (t) => {
+  const end = new WatchedEnd({ revision: 1 });
+  end.reset();
+  end.submit("relay", end.forge(end.headerAt(HEIGHTS.head + 1, { epoch: 1 })), end.proofs.forged);
+  end.home.dispute(HOLD_MS);
+  t.same([end.home.record.openClaims, await end.watch()], [1, []]);
+  end.home.run([], 60_000);
+  t.same(await end.watch(), ["headerUnchecked"]);
+});
+
+t.test("BR76: a proof that a busy node refuses raises the alert for the guardian", async (t) => {
+  const end = new WatchedEnd({ revision: 1 });
+  end.reset();
+  end.submit("relay", end.forge(end.headerAt(20, { epoch: 1 })), end.proofs.forged);
+  t.same([await end.watch({ isBusy: true }), await end.watch()], [["forkUnproven"], ["fork ok"]]);
+});
+
 const EPOCHS = {
   "a fixed set": { epoch: 1 },
   "a set that has retired since": { epoch: 1, closing: 33 },
@@ -77,15 +103,6 @@ t.test("BR72: a forged closing block is frozen at any height, also behind header
     }
     t.same([...states], ["frozen"]);
   }
-});
-
-t.test("BR73: a true claim is paid only if the watcher can tell that it is true", async (t) => {
-  const end = new WatchedEnd({ revision: 1 });
-  end.reset();
-  end.submit("relay", end.trueAt(20), end.proofs.all);
-  end.home.dispute(HOLD_MS);
-  for (const node of [{ oldestHeight: 17 }, { hasHistory: false }, { fromHeight: 9 }]) t.same(await end.watch(node), ["headerUnchecked"]);
-  t.same(await end.watch(), ["claim ok"]);
 });
 
 t.test("BR73: a forgery from before a long halt is still found, and without its event its claim is not paid", async (t) => {

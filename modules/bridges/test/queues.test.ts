@@ -23,13 +23,25 @@ t.test("BR36: calls that only declare gas lock over 10,000 USD to fill the outbo
   const { home, peer, send, settle } = openPair({ home: REVISED, peer: REVISED });
   home.must(["dave", ...new Array(64).fill(heavyCall(1))]);
   t.same([home.record.records, lockedBy(home, "dave")], [2_048, 64n * 34n * 1_000n], "half of it has the base price");
-  home.must(["dave", ...new Array(64).fill(heavyCall(1))]);
-  t.equal(lockedBy(home, "dave") / DOLLAR, 17_827n);
+  home.must(["dave", ...new Array(60).fill(heavyCall(1))]);
+  const names = ["dave", "bob", "carol", "erin", "venue"];
+  home.must(...names.slice(1).map((name) => [name, heavyCall(1)]));
+  t.equal(names.reduce((sum, name) => sum + lockedBy(home, name), 0n) / DOLLAR, 17_827n);
   t.equal(send(home, "alice", "bob", 1_000n), "bridgeFull");
   home.run([], 1_000);
   t.same([relay(home, peer), peer.record.received], ["ok", 128]);
   settle();
   t.same([home.record.records, lockedBy(home, "dave"), send(home, "alice", "bob", 1_000n)], [0, 0n, "ok"]);
+});
+
+t.test("BR77: one account leaves the last 128 records to others, whatever it sends", async (t) => {
+  const { home, send, settle } = openPair({ home: REVISED });
+  home.must(["dave", ...new Array(124).fill(heavyCall(1))]);
+  t.same([home.record.records, home.send("dave", heavyCall(1)), home.send("dave", payment)], [3_968, "bridgeFull", "bridgeFull"]);
+  t.equal(send(home, "alice", "bob", 1_000n), "ok");
+  t.same([home.send("dave", payment), send(home, "alice", "bob", 1_000n)], ["bridgeFull", "bridgeFull"]);
+  settle();
+  t.equal(home.send("dave", payment), "ok");
 });
 
 t.test("BR36, BR50: a peer at revision 0 still counts declared gas, and the relayer expects no more", async (t) => {

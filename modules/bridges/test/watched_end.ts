@@ -95,9 +95,9 @@ export class WatchedEnd {
   }
 
   /** One round of a new watcher. Returns the operations that it has sent with their results, and the reason of its error. */
-  async watch({ oldestHeight = 1, isFast = false, hasHistory = true, fromHeight = 1 } = {}) {
+  async watch({ oldestHeight = 1, isFast = false, hasHistory = true, fromHeight = 1, isBusy = false } = {}) {
     const sent = [];
-    const [source, target] = [this.#source({ oldestHeight, isFast }), this.#target({ hasHistory, fromHeight, sent })];
+    const [source, target] = [this.#source({ oldestHeight, isFast }), this.#target({ hasHistory, fromHeight, isBusy, sent })];
     const watcher = createWatcher({ source, target, knownHeaders: new Map(), report: () => {} });
     await watcher(0).catch((error) => {
       if (!(error instanceof ClientError)) throw error;
@@ -133,7 +133,7 @@ export class WatchedEnd {
     return { bridge: BRIDGE, client: clientOf(this.peer, rpc, call, light) };
   }
 
-  #target({ hasHistory, fromHeight, sent }) {
+  #target({ hasHistory, fromHeight, isBusy, sent }) {
     const { home, revision } = this;
     const rpc = {
       call: async (route) => (route === statusRoute ? ok({ revision }) : refused("pruned")),
@@ -145,6 +145,7 @@ export class WatchedEnd {
       },
     };
     const send = async ([[name, input]]) => {
+      if (isBusy) throw new ClientError("busy", { type: "notSent", reason: "busy", advice: "" });
       const result = home.send("relayer", op(name, input));
       sent.push(`${name} ${result}`);
       if (result !== "ok") throw new ClientError(result, { type: "executed", reason: result, advice: "" });

@@ -1,4 +1,4 @@
-# The relayer is dead until long calls have filled both outboxes to their last record, and then works them off.
+# The relayer is dead until long calls have filled both outboxes as far as BR77 allows, and then works them off.
 # yaml-language-server: $schema=../../../../simulator/scenario/scenario.schema.json
 version: 1
 name: bridges_full_outbox
