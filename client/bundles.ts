@@ -8,7 +8,6 @@ import "./codecs.ts";
 import { bundleIdOf } from "../crypto/bundle_id.ts";
 import { groupHashOf } from "../crypto/group.ts";
 import { bundleMessageBytes } from "../types/blocks/bid.ts";
-import { toHex } from "../types/bytes.ts";
 import type { AccountId, BundleId, GroupHash, Height } from "../types/ids.ts";
 import { BUNDLE_TRANSACTIONS_MAX, TRANSACTION_OPERATIONS_MAX } from "../types/limits.ts";
 import type { ProtocolRules } from "../types/protocol_rules.ts";
@@ -114,11 +113,7 @@ export function tipTransfer(given: {
   return transfer({ to: builder.feeRecipient, asset: parameters.feeAsset, amount });
 }
 
-/** Encodes the request body that submits a bundle. */
-export function encodeBundleRequest({ transactions, from, to, tip }: PreparedBundle): Uint8Array {
-  const request = { transactions: transactions.map(({ bytes }) => toHex(bytes)), fromHeight: from, toHeight: to, tip: tip.toString() };
-  return new TextEncoder().encode(JSON.stringify(request));
-}
+export { encodeBundleRequest } from "./bundle_request.ts";
 
 function findError({ transactions, from, to, tip }: BundleContents): BundleFlaw | undefined {
   if (transactions.length === 0) return "empty";

@@ -9,6 +9,7 @@ import { TRANSACTION_OPERATIONS_MAX } from "../types/limits.ts";
 import { buildTransaction, type Operation } from "../types/transactions/transaction.ts";
 import type { Account } from "./keys.ts";
 import { noteSigned } from "./nonces.ts";
+import { encodeSigned } from "./open_encoding.ts";
 import { findOperationsError, isUnsigned, type OperationFlaw } from "./operations.ts";
 
 /** A transaction that is ready to be submitted. Sending the same bytes again is safe: the nonce lets them execute only once. */
@@ -80,7 +81,8 @@ export function signOpen(given: {
   const payload = { chainId, sender: account.id, nonce, expiryHeight, feeMax, operations };
   noteSigned(account.id, nonce);
   const signFor = (named: GroupHash | undefined): PreparedTransaction => {
-    const bytes = buildTransaction({ payload, sign: account.sign, group: named === undefined ? undefined : fromHex(named) });
+    const bytes =
+      named === undefined ? encodeSigned(payload, account.sign) : buildTransaction({ payload, sign: account.sign, group: fromHex(named) });
     return { hash: hashTransaction(bytes), bytes };
   };
   const transaction = signFor(group);

@@ -31,7 +31,8 @@ import {
   transactionsOf,
 } from "./answers.ts";
 import { acceptedBundleOf, type BuilderAnswer, type BundleStatus, builderOf, bundleStatusOf } from "./bundle_answers.ts";
-import { encodeBundleRequest, type PreparedBundle } from "./bundles.ts";
+import { encodeBundleRequest } from "./bundle_request.ts";
+import type { PreparedBundle } from "./bundles.ts";
 import { type Catalog, fetchCatalog } from "./catalog.ts";
 import { noteRules } from "./chain_rules.ts";
 import { type GenesisAnswer, genesisAnswerOf } from "./genesis.ts";

@@ -2,7 +2,6 @@
 
 import type { Height } from "../types/ids.ts";
 import type { ExecutedStatus } from "./answers.ts";
-import { pause } from "./events.ts";
 import { envelopeOf } from "./follow.ts";
 import type { LightClient } from "./light_client.ts";
 import { type Failure, fail, unanswered } from "./modules/failures.ts";
@@ -31,7 +30,7 @@ export async function proveTrade(
     if (outcome.ok && keyOf(outcome.status) !== keyOf(status)) return fail("wrongRoot", "The node reported another result than it proved.");
     if (outcome.ok) return { ok: true, proven: outcome.proven === "result" ? "result" : "inclusion" };
     if (!["behind", "notCertified"].includes(outcome.reason) || performance.now() >= endMs) return outcome;
-    await pause(pauseMs, signal);
+    await new Promise((resolve) => setTimeout(resolve, pauseMs));
     if (signal?.aborted === true) return unanswered({ type: "aborted" });
   }
 }

@@ -77,6 +77,17 @@ const withoutConstantChecks = {
   transform: (code, id) => (/\/types\/.*\.ts$/.test(id) ? code.replace(/^assert\((.*|\n( .*\n)+)\);$/gm, "") : undefined),
 };
 
+/** A bundler keeps every method of a client. Only the wallet of hidden accounts has one, and it neither calls these nor joins orders. */
+const withoutUnusedMethods = {
+  name: "without-unused-methods",
+  enforce: "pre",
+  transform(code, id) {
+    if (id.endsWith("/client/hidden/index.ts")) return code.replace(/^ {6}(show|accountDeposit|close|offer|deal|keep|open): .*\n/gm, "");
+    if (!id.endsWith("/client/modules/client.ts")) return undefined;
+    return code.replace(/^ {4}(pay|balance|deposits|watch|faucet): .*\n/gm, "").replace("options.joinOrders === true", "false");
+  },
+};
+
 /** Pages that are loaded on demand share components, and those become a chunk of their own. */
 const isLazy = ({ isDynamicEntry, moduleIds }) => isDynamicEntry || moduleIds.some((id) => /\/panel\/(?!index)\w+\.tsx$/.test(id));
 
@@ -97,7 +108,15 @@ function firstLoadChunkOf(id, context) {
 
 export default {
   oxc: { jsx: { runtime: "automatic", importSource: "preact" } },
-  plugins: [workerAsChunk, withoutTrees, withoutPlotHelpers, withoutDescriptions, withoutAdvice, withoutConstantChecks],
+  plugins: [
+    workerAsChunk,
+    withoutTrees,
+    withoutPlotHelpers,
+    withoutDescriptions,
+    withoutAdvice,
+    withoutConstantChecks,
+    withoutUnusedMethods,
+  ],
   build: {
     modulePreload: { polyfill: false, resolveDependencies: (_file, files, { hostType }) => (hostType === "html" ? files : []) },
     // Codecs and routes that the page never uses are left out.

@@ -45,7 +45,7 @@ await maker.markets.deposit({ amount: "500", asset: "ETH", prove: false });
 await taker.markets.deposit({ amount: "5000", asset: "USD", prove: false });
 
 t.test("OL6, OL9: a default buy() takes the link, sealed and proven; other results are a node's word until prove()", async (t) => {
-  const order = await overLink(urls[0], () => taker.markets.buy({ market: "ETH/USD", size: "2", price: "8" }));
+  const order = await overLink(urls[0], () => clientOf(6).markets.buy({ market: "ETH/USD", size: "2", price: "8" }));
   t.match(order, { status: "open", receipt: { proven: "result", status: { lane: "sealed" } } });
   const cancelled = await taker.markets.cancel({ prove: false });
   t.match([cancelled, await cancelled.prove()], [{ proven: "none" }, { proven: "result", hash: cancelled.hash }]);

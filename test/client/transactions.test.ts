@@ -1,9 +1,11 @@
 /** What the client signs and seals is what validators take: parsed by the ledger, with a signature and a seal that hold, and opened by
  *  threshold shares to the very operations. */
 
+import fc from "fast-check";
 import t from "tap";
 import { accountFromSeed, generateSeed } from "../../client/keys.ts";
 import { type PreparedTransaction, type PrepareResult, signOpen } from "../../client/open.ts";
+import { encodeSigned } from "../../client/open_encoding.ts";
 import {
   builderRegister,
   builderUnbond,
@@ -20,7 +22,7 @@ import {
 } from "../../client/operations.ts";
 import { feeFor, type SealOptions, sealTransaction } from "../../client/seal.ts";
 import { verifyEd25519 } from "../../crypto/ed25519_noble.ts";
-import { chainIdOf } from "../../crypto/hashes.ts";
+import { chainIdOf, sha256 } from "../../crypto/hashes.ts";
 import { createLedger } from "../../ledger/ledger.ts";
 import { bytesEqual } from "../../types/bytes.ts";
 import type { Genesis } from "../../types/genesis.ts";
@@ -28,8 +30,10 @@ import { type AccountId, Height } from "../../types/ids.ts";
 import { LATEST_RULES } from "../../types/protocol_rules.ts";
 import { decodeContent, envelopeBytesOf } from "../../types/sealing/envelope.ts";
 import type { KeyId } from "../../types/sealing/sealing.ts";
-import { signedTransactionCodec } from "../../types/transactions/transaction.ts";
+import { buildTransaction, signedTransactionCodec } from "../../types/transactions/transaction.ts";
+import { transactionPayloads } from "../support/arbitraries.ts";
 import { STATES } from "../support/modules.ts";
+import { holds } from "../support/property.ts";
 import { FEE_ASSET, genesisWith, openSealed, sealingKey, suite } from "./fake_node.ts";
 
 const seedOf = (fill: number): Uint8Array => new Uint8Array(32).fill(fill);
@@ -233,4 +237,12 @@ t.test("sealTransaction, signOpen: told where the chain stands, an expiry height
     if (isSignable) t.ok(signed.ok, `signed up to ${height}`);
     else t.strictSame(signed, { ok: false, reason: "expiryOutOfRange", range: { from: 101, to: undefined } });
   }
+});
+
+t.test("encodeSigned: signs the same message, and gives the same bytes, as the codecs", async (t) => {
+  const sign = (message: Uint8Array) => Uint8Array.of(...sha256(message), ...sha256(message.toReversed()));
+  const isSame = fc.property(transactionPayloads, (payload) =>
+    bytesEqual(encodeSigned(payload, sign), buildTransaction({ payload, sign })),
+  );
+  holds(t, isSame, 200);
 });
