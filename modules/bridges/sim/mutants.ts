@@ -123,7 +123,7 @@ export const MUTANTS: readonly Mutant[] = [
     class: "bridges",
     test: "modules/bridges/test/peers.test.ts",
     file: "modules/bridges/state/light_client.ts",
-    name: "fast-fork-at-revision-0",
+    name: "fast-fork-before-revision",
     rule: "BR71",
     find: "context.changes.recentBridgeHeaders ? forkEvidenceCodec : evidenceCodec",
     replace: "forkEvidenceCodec",
