@@ -132,7 +132,8 @@ t.test("E16: a successor with every module equals its restored twins after new o
     }
     const own = heir.height === 1 ? OPERATOR_CALLS.map((operations) => [operator, operations]) : [];
     const chosen = [[senders[0], succeeding(heir.height)], ...own];
-    const block = blockOf(heir, [...chosen, ...drawAll()]);
+    // The gas of the drawn calls reserves so much of a block that installing code would not fit (GW10).
+    const block = blockOf(heir, [...chosen, ...(own.length > 0 ? [] : drawAll())]);
     const { stateRoot, receipts } = heir.execute(block);
     const results = receipts.map(({ code }) => code);
     t.strictSame(new Set(results.slice(0, chosen.length)), new Set([0]), "the chosen operations succeed");

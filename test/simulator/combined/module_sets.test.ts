@@ -19,7 +19,7 @@ t.test("CM1: sets of modules differ, are closed under needs, and are complete in
       [],
       `seed ${seed}`,
     );
-    if (seed % 4 === 1) t.same(names, all);
+    if (seed % 4 === 1) t.same(names, [...new Set(all)]);
   }
   t.ok(new Set(sets.map(String)).size > 20);
 });
