@@ -171,6 +171,12 @@ function crash(setting: Setting, { hasWhale }: { readonly hasWhale: boolean }): 
   reportFillings(setting, world, hasWhale ? "deleveraging and an auction" : "bankruptcies and an auction");
 }
 
+function auction(setting: Setting): void {
+  const world = worldOf(setting, {});
+  world.must(fillAuction(world, setting.count));
+  reportFillings(setting, world, "all orders trade");
+}
+
 /** A 128th as many accounts have a position in each of 64 options. */
 function portfolios(setting: Setting): void {
   const world = new OptionsWorld({ revision: LATEST_REVISION, hasher: setting.hasher, isAudited: false, terms: { capUnits: 2 ** 29 } });
@@ -294,6 +300,7 @@ function watched(setting: Setting): void {
 const CASES = {
   spotOrders,
   contractOrders,
+  auction,
   bankruptcies: (setting: Setting) => crash(setting, { hasWhale: false }),
   deleveraging: (setting: Setting) => crash(setting, { hasWhale: true }),
   portfolios,

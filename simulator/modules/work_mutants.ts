@@ -273,7 +273,7 @@ export const WORK_BUGS: readonly Omit<Mutant, "class">[] = [
     name: "marks-never-wait",
     rule: "X143",
     file: "modules/margin/state/marks.ts",
-    find: 'if (!block.take(2 * valuing)) return "waiting";',
+    find: 'if (!block.take(2 * valuing)) return "deferred";',
     replace: "block.count(2 * valuing);",
     what: "All accounts are valued in the fullest block.",
     test: "modules/margin/test/block_budget.test.ts",

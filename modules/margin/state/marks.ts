@@ -25,7 +25,8 @@ interface Move {
   readonly fundingPpm: number;
 }
 
-type MoveResult = "moved" | "waiting" | "failed";
+/** `deferred`: the block had no work for trying. */
+type MoveResult = "moved" | "waiting" | "deferred" | "failed";
 
 export function advanceSecond(store: Store): void {
   const { tables, block } = store.context;
@@ -45,14 +46,20 @@ export function advanceSecond(store: Store): void {
   const moves = contracts.flatMap((contract) => moveOf(store, contract, { mark: marks.get(contract), lastMs, impact }) ?? []);
   const together = tryMoves(store, moves);
   const results = new Map(moves.map((move) => [move.contract, together === "failed" ? tryMoves(store, [move]) : together]));
+  // X143: an auction that has taken the work of the marks would otherwise end all orders that open a position.
+  const keepsStatus = together === "deferred" && !clock.isWaiting && moves.length > 0;
   for (const contract of contracts) {
+    if (keepsStatus && results.has(contract)) continue;
     const waiting = block.timeMs < contract.graceUntilMs ? STATUS.grace : STATUS.stale;
     setStatus(store, contract, results.get(contract) === "moved" ? STATUS.live : waiting);
   }
-  store.series.rules?.endSecond();
-  store.collateral?.endSecond();
+  if (!keepsStatus || moves.length < contracts.length) {
+    store.series.rules?.endSecond();
+    store.collateral?.endSecond();
+  }
   for (let due = Math.max(clock.second, second - GAP_MS / 1_000) + 1; due <= second; due++) settleIdle(store, due);
-  tables.clock.put({}, { ...clock, second, isWaiting: [...results.values()].includes("waiting") });
+  const isWaiting = [...results.values()].some((result) => result === "waiting" || result === "deferred");
+  tables.clock.put({}, { ...clock, second, isWaiting });
   cancelOrdersOfUnsafe(store);
   impact.endIdleOrders();
 }
@@ -115,7 +122,7 @@ function tryMoves(store: Store, moves: readonly Move[]): MoveResult {
   const { block } = store.context.work;
   // X143: marks that end up waiting have the accounts valued a second time.
   const valuing = valuingWorkOf(store);
-  if (!block.take(2 * valuing)) return "waiting";
+  if (!block.take(2 * valuing)) return "deferred";
   const isKept = store.context.attempt(() => {
     const dated = store.series.rules?.planMoves(moves);
     for (const { contract, price } of [...moves, ...(dated?.moves ?? [])]) contract.watched = price;

@@ -93,6 +93,8 @@ t.test("X143: marks wait in a block whose signatures leave no work for valuing t
   // No voter would accept so many signatures. They stand for a full block on a chain with a million accounts.
   const idle = times(25_000, (): Plan => ["carol", [gasSlot(1)]]);
   world.run(idle, 1_000);
+  t.match(world.contract(), { mark: START_PRICE, status: "live" }, "one block may trade at the old marks");
+  world.run(idle);
   t.match(world.contract(), { mark: START_PRICE, status: "stale" });
   world.run();
   t.match(world.contract(), { mark: START_PRICE + 10, status: "live" });
