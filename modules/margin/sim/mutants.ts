@@ -193,8 +193,8 @@ const BUGS: readonly Omit<Mutant, "class">[] = [
     name: "takeover-below-one",
     rule: "X44",
     file: "valuation",
-    find: "3 * equityOf(account) < 2 * maintenanceOf(account)",
-    replace: "equityOf(account) < maintenanceOf(account)",
+    find: "(isOverdue ? 3 : 2)",
+    replace: "3",
     what: "An account can be taken over as soon as h is below 1.",
   },
   {
