@@ -1,5 +1,7 @@
 /** What a trader seals, and to whose key. */
 
+import process from "node:process";
+import { setTimeout } from "node:timers/promises";
 import t from "tap";
 import {
   accountFromSeed,
@@ -12,6 +14,7 @@ import {
   setAgent,
   submitAndFollow,
 } from "../../client/index.ts";
+import { signatureOf } from "../../client/signer.ts";
 import { signEd25519 } from "../../crypto/ed25519_noble.ts";
 import { chainIdOf, validatorSetContext } from "../../crypto/hashes.ts";
 import { assert } from "../../types/assert.ts";
@@ -141,4 +144,20 @@ t.test("CL25: createTrader: the next order asks nothing before it is submitted, 
 t.test("CL27: accountFromSeed: the runtime gives the signatures of @noble/curves", async (t) => {
   for (const message of [new Uint8Array(0), new Uint8Array(300).fill(9)])
     t.strictSame(account.sign(message), signEd25519(new Uint8Array(32).fill(3), message));
+});
+
+t.test("CL27: without node:crypto a key signs with WebCrypto, unless that gives other signatures", async (t) => {
+  const [seed, message] = [new Uint8Array(32).fill(4), new Uint8Array(9)];
+  const expected = signEd25519(seed, message);
+  t.intercept(process, "getBuiltinModule", { value: undefined });
+  const [exact, randomizing] = [accountFromSeed(seed), accountFromSeed(seed)];
+  while (signatureOf(exact, message) instanceof Uint8Array) await setTimeout(5);
+  t.strictSame(new Uint8Array(await signatureOf(exact, message)), expected);
+  const sign = t.captureFn(async () => new ArrayBuffer(64));
+  t.intercept(crypto.subtle, "sign", { value: sign });
+  do {
+    t.strictSame(signatureOf(randomizing, message), expected);
+    await setTimeout(20);
+  } while (sign.calls.length === 0);
+  t.strictSame(signatureOf(randomizing, message), expected);
 });

@@ -25,7 +25,7 @@ interface Context {
 const SPARE_SECONDS = 1_200;
 
 async function runWorker<Result>(plan: WorkerPlan, { say, signal }: Context): Promise<Result> {
-  const seconds = "hold" in plan ? plan.hold.seconds : plan.warmUpSeconds + plan.steps.length * plan.seconds;
+  const seconds = "hold" in plan ? plan.hold.seconds : plan.warmUpSeconds + 2 * plan.steps.length * plan.seconds;
   const args = scriptArgs(OWN_RUNTIME, "scripts/bench/orders/worker.ts", [JSON.stringify(plan)]);
   const child = { command: process.execPath, args, cwd: PROJECT_ROOT, deadlineMs: 1_000 * (seconds + SPARE_SECONDS) };
   const { exitCode, output } = await runChild({ ...child, signal, onErrorLine: say });

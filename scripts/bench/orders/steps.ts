@@ -11,6 +11,8 @@ export type ClientKind = "http" | "link" | "joined" | "buy" | "openBuy";
 export interface Step {
   readonly client: ClientKind;
   readonly arrivals: Arrivals;
+  /** A factor for its length. Slow orders end in bursts, and a short step would count few of those. */
+  readonly times?: number;
   /** The step that stands in for this one in a checkout without order links. */
   readonly withoutLinks?: string;
 }
@@ -26,7 +28,7 @@ export const STEPS: Readonly<Record<string, Step>> = {
   "HTTP at 200/s": { client: "http", arrivals: at(200) },
   "link at 20/s": { client: "link", arrivals: at(20), withoutLinks: "HTTP at 20/s" },
   "link at 200/s": { client: "link", arrivals: at(200), withoutLinks: "HTTP at 200/s" },
-  "buy()": { client: "buy", arrivals: closed(1) },
+  "buy()": { client: "buy", arrivals: closed(1), times: 3 },
   "buy() at 5/s": { client: "buy", arrivals: at(5) },
   "buy() when idle": { client: "buy", arrivals: { type: "idle" } },
   "open buy() at 20/s": { client: "openBuy", arrivals: at(20) },

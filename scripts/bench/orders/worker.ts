@@ -42,7 +42,7 @@ async function runSteps(venue: Venue, { steps, seconds, warmUpSeconds }: StepsPl
       signal,
     });
   const results: Record<string, StepResults[string]> = {};
-  for (const [name, { client, arrivals }] of stepsFor(steps, venue)) {
+  for (const [name, { client, arrivals, times = 1 }] of stepsFor(steps, venue)) {
     for (const endMs = performance.now() + INDEX_WAIT.withinMs; performance.now() < endMs; await pause(200))
       if (((await healthOf(venue, 0))?.lag ?? 0) <= INDEX_WAIT.lagMax) break;
     let orderCount = 0;
@@ -51,7 +51,7 @@ async function runSteps(venue: Venue, { steps, seconds, warmUpSeconds }: StepsPl
       return send();
     });
     requestCount = 0;
-    const result = await runLoad(counted, { arrivals, seconds, signal });
+    const result = await runLoad(counted, { arrivals, seconds: times * seconds, signal });
     results[name] = { ...result, requests: requestCount / orderCount };
     const failures = result.failed === 0 ? "" : `; ${result.failed} failed, the first with ${result.firstFailure}`;
     say(`    ${name}: ${Math.round(result.perSecond)}/s, median ${result.medianMs} ms, p99 ${result.p99Ms} ms${failures}`);
