@@ -46,7 +46,7 @@ export class Results {
   fundingTicks = 0;
   /** The most lots that one account of the group had. */
   lotsMax = 0;
-  /** The lots of `long` and `short` that were closed by force. */
+  /** The lots of `long`, `short` and the vault that were closed by force. */
   deleveragedLots = 0;
   /** Of the index, in ticks. */
   lowest = START_PRICE;
@@ -141,6 +141,11 @@ export class Results {
     }
     const honest = ["long", "short"].map((name): unknown => this.#venue.chain.idOf(name));
     this.deleveragedLots += sum(closed, ({ owner, size }) => (honest.includes(owner) ? (size as number) : 0));
+    const vaultId = this.#idOf(GROUP.vault);
+    const ofVault = closed.filter(
+      (each) => each.why === "deleveraged" && each.owner === vaultId.owner && each.subaccount === vaultId.subaccount,
+    );
+    this.deleveragedLots += sum(ofVault, ({ size }) => size as number);
     if (vault.length > 0) this.#noteVaultSales(vault);
     return block;
   }
