@@ -9,7 +9,7 @@ import { MARKET_EVENT_BYTES, type MarketEvent } from "../../../types/markets/mar
 import { EVENTS_DEPTH, type MarketEventProof, RECEIPTS_DEPTH, type ReceiptProof } from "../../../types/markets/market_proof.ts";
 import { ORDER_ID_MAX } from "../../../types/markets/markets.ts";
 import type { EventPosition } from "../../../types/rpc/values.ts";
-import { fillsFromEnd, type StreamedEvent, streamedEvents, withNames } from "./event_json.ts";
+import { fillsFromEnd, ownersOf, type StreamedEvent, streamedEvents, withNames } from "./event_json.ts";
 import { eventsOfType, eventsWithId } from "./event_scan.ts";
 import type { MarketBlock, MarketEvents } from "./event_store.ts";
 import { siblingsOfEntry, siblingsOfPair } from "./event_trees.ts";
@@ -53,8 +53,8 @@ export interface MarketHistory extends Pick<MarketEvents, "candles"> {
 const PAGE = 256;
 /** The most event bytes that are scanned for the latest trades. */
 const LOOKED_THROUGH_BYTES = 2 ** 24;
-/** CL28: how much of what the index lacks is scanned for one order. */
-const UNINDEXED = { heightsMax: 32, bytesMax: 2 ** 22 } as const;
+/** CL28: how much of what the index lacks is scanned for one order, and for the trades of an account, which must be decoded. */
+const UNINDEXED = { heightsMax: 32, bytesMax: 2 ** 22, tradeBytesMax: 2 ** 18 } as const;
 
 export function createMarketHistory(parts: {
   readonly events: MarketEvents;
@@ -108,9 +108,12 @@ export function createMarketHistory(parts: {
     eventsAt,
     eventAt: (position) => eventsAtPosition(position)[0],
     latestFills,
-    trades: (owner, wanted) => index.tradesOf(owner, wanted).flatMap(eventsAtPosition),
+    trades: (owner, wanted) => {
+      const recent = unindexedTradesOf(owner, wanted, { recorder, index, blockAt });
+      const count = wanted.count - recent.length;
+      return count === 0 ? recent : [...recent, ...index.tradesOf(owner, { ...wanted, count }).flatMap(eventsAtPosition)];
+    },
     order: createOrderReader(parts, { blockAt, eventsAtPosition }),
-    candles: (query) => events.candles(query),
     ...currentReadsOf(events, recorder),
     ...proversOf(events, recorder),
   };
@@ -150,9 +153,36 @@ function createOrderReader(
   };
 }
 
+/** CL28: a trader who has just seen an order filled finds its trades too. The newest first. */
+function unindexedTradesOf(
+  owner: AccountId,
+  { before, count }: Parameters<MarketHistory["trades"]>[1],
+  {
+    recorder,
+    index,
+    blockAt,
+  }: { readonly recorder: MarketRecorder; readonly index: OrderIndex; blockAt(height: Height): MarketBlock | undefined },
+): readonly StreamedEvent[] {
+  const first = Math.max(index.height + 1, recorder.first);
+  const last = Math.min(recorder.height, first + UNINDEXED.heightsMax - 1, before?.height ?? Number.POSITIVE_INFINITY);
+  const found: StreamedEvent[] = [];
+  for (let height = first, bytes = 0; height <= last; height++) {
+    const block = blockAt(Height.of(height));
+    bytes += block?.events.length ?? 0;
+    if (block === undefined || bytes > UNINDEXED.tradeBytesMax) break;
+    for (const fill of withNames(eventsOfType(block.events, "fill"), block, (slot) => recorder.nameOf(slot, block.height)))
+      if (ownersOf(fill).includes(owner) && (height !== before?.height || fill.index < before.index)) found.push(fill);
+  }
+  return found.reverse().slice(0, count);
+}
+
 /** These are shown beside the newest state, so the queued blocks are written first. */
-function currentReadsOf(events: MarketEvents, recorder: MarketRecorder): Pick<MarketHistory, "day" | "placedTimes"> {
+function currentReadsOf(events: MarketEvents, recorder: MarketRecorder): Pick<MarketHistory, "candles" | "day" | "placedTimes"> {
   return {
+    candles(query) {
+      recorder.flush();
+      return events.candles(query);
+    },
     day(query) {
       recorder.flush();
       return dayOfTrades(events, query);

@@ -158,6 +158,9 @@ t.test("CL28: an order's status includes the blocks that the index lacks, and on
   t.ok(node.history.indexedHeight < height);
   t.match(node.history.order(name), { status: "open", filledSize: 4, openSize: 6, toHeight: height });
   t.equal(node.history.order({ ...name, owner: CAROL }), undefined);
+  const tradesOf = (owner, before?) => node.history.trades(owner, { before, count: 9 });
+  t.match(tradesOf(ALICE), { length: 1, 0: { block: { height }, event: { size: 4 } } });
+  t.strictSame([tradesOf(CAROL), tradesOf(ALICE, { height, index: tradesOf(ALICE)[0].index })], [[], []]);
   for (let count = 0; count < 40; count++) node.run({});
   const from = node.run({ open: [[BOB, place("sell", { id: 2, size: 6 })]] });
   t.match(node.history.order(name), { filledSize: 4, toHeight: height + 31 }, "the scan is bounded");
