@@ -106,6 +106,10 @@ export const CHANGES = {
     revision: 1,
     without: "A portfolio without a book stays below its margin, until one move within the jump limit passes its loss to the fund.",
   },
+  staleSeriesLiquidate: {
+    revision: 1,
+    without: "After an outage, futures and expired options follow the index without being liquidated, so their losses reach the fund.",
+  },
   partialBackstops: {
     revision: 1,
     without: "A few lots of a series, or many small positions, hide an account from standing backstops.",

@@ -112,7 +112,7 @@ export class Contract implements Row {
   price = NO_PRICE;
   /** The price at which the watch list values accounts: `price`, or the new one while the marks move (X45). */
   watched = NO_PRICE;
-  /** Set by `Store.noteActivity`: it is live and its market is open. */
+  /** Set by `Store.noteActivity`: it is live, or stale as in X158, and its market is open. */
   isActive = false;
   /** X70: no trigger fires at a mark strictly between these. */
   quietAbove = 0;
@@ -137,6 +137,11 @@ export class Contract implements Row {
   /** The price of the underlying in ticks, which differs from the mark only for an option. */
   get forward(): number {
     return this.price.mark;
+  }
+
+  /** X158: whether it is stale although the index, which is valid, is all that its mark needs. */
+  isMarkedByIndex(_timeMs: number): boolean {
+    return false;
   }
 
   /** What one lot counts for in caps, shares and offers. */

@@ -88,9 +88,10 @@ export class Store implements Undoable {
 
   /** Sets `isActive` of all contracts. The state of a market can change with any operation. */
   noteActivity(): void {
-    const { markets } = this.context;
+    const { markets, block } = this.context;
     const note = (contract: Contract): void => {
-      contract.isActive = contract.status === STATUS.live && markets.stateOf(contract.market) === MARKET_STATES.open;
+      const hasMark = contract.status === STATUS.live || contract.isMarkedByIndex(block.timeMs);
+      contract.isActive = hasMark && markets.stateOf(contract.market) === MARKET_STATES.open;
     };
     this.contracts.forEach(note);
     this.series.all.forEach(note);

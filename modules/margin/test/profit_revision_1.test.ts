@@ -13,3 +13,14 @@ for (const { name, about } of target.goals) {
     t.equal(best.isViolation, false, [best.summary, ...best.plan.map(target.describe)].join("; "));
   });
 }
+
+t.test("X158: a future whose settlement window fell into an outage is liquidated while its mark follows the index", async (t) => {
+  const plan = [
+    { move: "cross", buyer: "B", seller: "A", kind: "future", strike: 110, hours: 24, lots: 3_000_000, offset: 0 },
+    { move: "withdraw", from: "each", share: 100, repeats: false },
+    { move: "wait", waitSeconds: 90_000 },
+    { move: "price", percent: -54, seconds: 1 },
+  ] as const;
+  t.match(target.evaluate("gain", plan), { isViolation: false, summary: /0 of its lots went bankrupt/ });
+  t.equal(tradingTarget(0).evaluate("gain", plan).isViolation, true);
+});

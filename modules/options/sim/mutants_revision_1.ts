@@ -123,6 +123,15 @@ export const BUGS_OF_REVISION_1: readonly Omit<Mutant, "class">[] = [
     test: PAIRS,
   },
   {
+    name: "stale-future-is-not-liquidated",
+    rule: "X158",
+    file: "modules/margin/state/store.ts",
+    find: " || contract.isMarkedByIndex(block.timeMs)",
+    replace: "",
+    what: "After an outage, a pair lets one side of a future go bankrupt.",
+    test: "modules/margin/test/profit_revision_1.test.ts",
+  },
+  {
     name: "overdue-portfolio-taken-whole",
     rule: "X157",
     file: "modules/margin/state/backstops.ts",

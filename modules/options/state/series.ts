@@ -85,6 +85,11 @@ export class Series extends Contract {
     return Math.max(Math.ceil(this.notional / OPTION_WEIGHT_DIVISOR), Math.min(lotValue, forward * this.listing.tickValue));
   }
 
+  override isMarkedByIndex(timeMs: number): boolean {
+    const followsIndex = this.status === STATUS.stale && this.perpetual.status === STATUS.live && this.price.mark !== 0;
+    return followsIndex && (!this.isOption || timeMs >= this.expiryMs) && this.changes.staleSeriesLiquidate;
+  }
+
   /** X96: no mark exceeds the greater of forward and strike. */
   notionalAt(forward: number): number {
     return Math.max(forward, this.strike) * this.listing.tickValue;

@@ -133,8 +133,12 @@ export function withLots(account: Account, contract: Contract, lots: bigint): Ac
 /** `direction` is 1 for a buyer and −1 for a seller. */
 export const reducibleOf = ({ size }: Position, direction: bigint): bigint => max(0n, -direction * size);
 
-export const isActive = ({ context }: Model, { status, market }: Contract): boolean =>
-  status === "live" && context.markets.stateOf(market) === MARKET_STATES.open;
+export function isActive({ context }: Model, { status, market, series, mark }: Contract): boolean {
+  // X158.
+  const needsNoSurface = series !== undefined && (series.kind === "future" || context.block.timeMs >= series.expiryMs);
+  const followsIndex = needsNoSurface && series.perpetual.status === "live" && mark !== 0n && context.changes.staleSeriesLiquidate;
+  return (status === "live" || (status === "stale" && followsIndex)) && context.markets.stateOf(market) === MARKET_STATES.open;
+}
 
 export const activePositionsOf = (model: Model, { positions }: Account): readonly Position[] =>
   positions.filter(({ contract, size }) => size !== 0n && isActive(model, contract));
