@@ -132,6 +132,8 @@ t.test("OL8, OL12: across a killed node, each order runs once, and the maker get
   );
   t.strictSame(fills, await fillsOf(clientOf(5, { url: urls[2], orderLinks: false })), "as the event stream gives them");
   t.strictSame(fills, await fillsOf(clientOf(5, { url: urls[3] })), "and a link from a node's history");
+  // In this order, a link that closes between the two requests is counted.
+  const open = await metric(urls[3], "order_links");
   const ended = await metric(urls[3], 'order_link_ends_total{reason="client"}');
-  t.ok(ended + (await metric(urls[3], "order_links")) > 0, "which was one");
+  t.ok(open > 0 || ended > 0, `which was one: ${open} are open, ${ended} have ended`);
 });
