@@ -3,7 +3,7 @@
 
 import { refusalOf } from "../types/transactions/result_codes.ts";
 import { envelopeOf, type FollowOptions, type FollowResult, submitAndFollow } from "./follow.ts";
-import type { LinkOutcome, LinkSending } from "./links/offer.ts";
+import type { LinkOutcome, LinkSending } from "./links/outcome.ts";
 import type { PreparedTransaction } from "./open.ts";
 import type { Rpc } from "./rpc.ts";
 

@@ -1,7 +1,6 @@
 /** OL9: which RPC clients may use an order link. The link's code is loaded when the first transaction needs it. */
 
 import type { ChainId } from "../../types/ids.ts";
-import type { ExecutedStatus } from "../answers.ts";
 import type { RpcOptions } from "../route_caller.ts";
 import type { OrderLink } from "./order_link.ts";
 
@@ -15,18 +14,6 @@ export interface LinkOffer {
   link?: OrderLink;
   loading?: Promise<OrderLink | undefined>;
 }
-
-export interface LinkSending {
-  /** How long the link may take, waiting for room included. */
-  readonly patienceMs: number;
-  /** It waits for no other transaction. */
-  readonly isUrgent?: boolean | undefined;
-  readonly signal?: AbortSignal | undefined;
-}
-
-/** Without a result, HTTP takes over with the same bytes. unsent: the node does not have them. inDoubt: it may have them. late: it may,
- *  and has used up the patience. */
-export type LinkOutcome = ExecutedStatus | { readonly type: "unsent" | "inDoubt" | "late" };
 
 /** By the `submit` of each client, which survives when a caller copies the client. */
 export const linkOffers = new WeakMap<object, LinkOffer>();

@@ -14,7 +14,7 @@ import {
 } from "../../types/rpc/order_link.ts";
 import { ALWAYS_READ_BYTES_MAX } from "../../types/rpc/transactions.ts";
 import { atTurnEnd } from "../submissions.ts";
-import type { LinkOutcome, LinkSending } from "./offer.ts";
+import type { LinkOutcome, LinkSending } from "./outcome.ts";
 import { helloOf, refusalIn, resultOf } from "./records.ts";
 import { SendWindow } from "./send_window.ts";
 

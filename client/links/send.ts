@@ -3,7 +3,8 @@
 import { httpUrlOf } from "../node_address.ts";
 import type { RpcOptions } from "../route_caller.ts";
 import type { Rpc } from "../rpc.ts";
-import { type LinkOffer, type LinkOutcome, type LinkSending, linkOffers } from "./offer.ts";
+import { type LinkOffer, linkOffers } from "./offer.ts";
+import type { LinkOutcome, LinkSending } from "./outcome.ts";
 
 const UNSENT: LinkOutcome = { type: "unsent" };
 

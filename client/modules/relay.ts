@@ -5,7 +5,7 @@ import { SEALED_EXPIRY_HEIGHTS_MAX } from "../../types/limits.ts";
 import { refusalOf } from "../../types/transactions/result_codes.ts";
 import type { TransactionStatus } from "../answers.ts";
 import type { Answer } from "../http.ts";
-import type { LinkOutcome, LinkSending } from "../links/offer.ts";
+import type { LinkOutcome, LinkSending } from "../links/outcome.ts";
 import { sendOverLink } from "../links/send.ts";
 import type { PreparedTransaction } from "../open.ts";
 import type { CallOptions, Rpc } from "../rpc.ts";

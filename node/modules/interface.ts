@@ -2,10 +2,11 @@
  *  The rules stand in SPEC.md. */
 
 import type { Exchange, Inquiry } from "../../p2p/interface.ts";
-import type { AccountId, Height, TimestampMs } from "../../types/ids.ts";
+import type { AccountId, Height } from "../../types/ids.ts";
 import type { Parameter } from "../../types/rpc/route.ts";
 import type { Shape } from "../../types/schema/index.ts";
 import type { ShardThreads } from "../../types/shards/port.ts";
+import type { OrderEvents } from "../orders/interface.ts";
 import type { NodeCore } from "../rpc/core.ts";
 import type { ServedRoute } from "../rpc/http/serve.ts";
 import type { MetricKinds } from "../rpc/metrics/metric_kinds.ts";
@@ -76,18 +77,6 @@ export interface OrderEventSource {
   readonly first: Height;
   /** For an executed height. Undefined: it is not held. */
   at(height: Height): OrderEvents | undefined;
-}
-
-/** The market events of one block. */
-export interface OrderEvents {
-  readonly height: Height;
-  readonly timeMs: TimestampMs;
-  /** 64 bytes each (X58). */
-  readonly bytes: Uint8Array;
-  /** The events that concern an order of this account, ascending. */
-  indicesOf(account: AccountId): readonly number[];
-  /** The subaccounts of an event, each encoded as a `PARTY`: buyer and seller, or the order's own. */
-  partiesAt(index: number): readonly Uint8Array[];
 }
 
 /** A module's node part in one node. */

@@ -1,17 +1,10 @@
 /** OL3, OL8: sends each link the events of its account's orders. Every link has its own position and pace, so nothing is queued and no
  *  height is skipped. A new block is served at once. Longer work, such as catching up, gets a quarter of the main thread. */
 
-import { type AccountId, Height } from "../../types/ids.ts";
-import type { OrderEvents } from "../modules/interface.ts";
+import { Height } from "../../types/ids.ts";
+import type { EventFeed } from "./interface.ts";
 import type { Link } from "./link.ts";
 import { writeEvent, writeHeight } from "./records.ts";
-
-export interface EventFeed {
-  readonly account: AccountId;
-  readonly from: Height;
-  /** Undefined: the node no longer has the events of that height. */
-  readonly eventsAt: (height: Height) => OrderEvents | undefined;
-}
 
 export interface EventFeeds {
   add(link: Link, feed: EventFeed): void;

@@ -9,21 +9,14 @@ import { ALWAYS_READ_BYTES_MAX } from "../../types/rpc/transactions.ts";
 import { addressOf } from "../ingress/client_addresses.ts";
 import type { OutcomeListener } from "../ingress/transaction_tracker.ts";
 import type { NodeCore } from "../rpc/core.ts";
-import { createEventFeeds, type EventFeed, type EventFeeds } from "./event_feeds.ts";
+import { createEventFeeds, type EventFeeds } from "./event_feeds.ts";
+import type { LinkRequest, OrderLinkHost } from "./interface.ts";
 import type { OrderLinkLimits } from "./limits.ts";
 import { END_REASONS, type EndReason, Link, type LinkOwner, sizeOf } from "./link.ts";
 import { type OpenOrder, OpenOrders } from "./open_orders.ts";
 import { type Naming, writeAccepted, writeHeight, writeHello } from "./records.ts";
 
 export type LinkCore = Naming & Pick<NodeCore, "chainId" | "submit" | "closedTo" | "transaction" | "acceptedAtMs" | "replica">;
-
-export interface LinkRequest {
-  /** The client's address and port. */
-  readonly connection: string;
-  readonly wantsAcks: boolean;
-  /** Without `from`, the feed begins after the height of the hello. */
-  readonly feed: (Omit<EventFeed, "from"> & { readonly from: Height | undefined }) | undefined;
-}
 
 interface Client extends LinkRequest {
   readonly address: string;
@@ -44,7 +37,7 @@ const TOO_MANY: Refusal = {
   retryAfterMs: 50,
 };
 
-export class OrderLinks implements OutcomeListener {
+export class OrderLinks implements OrderLinkHost, OutcomeListener {
   readonly limits: OrderLinkLimits;
   readonly open: OpenOrders;
   readonly ends = new Map<EndReason, number>(END_REASONS.map((reason) => [reason, 0]));

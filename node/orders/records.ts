@@ -6,9 +6,9 @@ import type { ChainId, Height } from "../../types/ids.ts";
 import { MARKET_EVENT_BYTES } from "../../types/markets/market_event.ts";
 import { ERROR_CODE_FIRST } from "../../types/modules/limits.ts";
 import { HEIGHT_BYTES, HELLO, LANES, NUMBER_BYTES, ORDER_EVENT, PARTY, RECORD_TYPES, RESULT, setLong } from "../../types/rpc/order_link.ts";
-import type { OrderEvents } from "../modules/interface.ts";
 import type { LanePosition, NodeCore } from "../rpc/core.ts";
 import { nameResults } from "../rpc/modules/results.ts";
+import type { OrderEvents } from "./interface.ts";
 import type { Link } from "./link.ts";
 
 export interface Result extends Pick<TransactionReceipt, "code" | "operationCodes"> {

@@ -26,7 +26,7 @@ import type { SubmitResult } from "../ingress/refusals.ts";
 import type { EpochsCore } from "../machine/epochs.ts";
 import type { MeterReadings } from "../machine/meters.ts";
 import type { UnreachableValidator } from "../network/validator_links.ts";
-import type { OrderLinks } from "../orders/order_links.ts";
+import type { OrderLinkHost } from "../orders/interface.ts";
 import type { BlockSummary } from "./readers/block_summaries.ts";
 import type { CommitCertificates } from "./readers/commit_certificates.ts";
 import type { DiskUsage } from "./readers/disk_usage.ts";
@@ -89,7 +89,7 @@ export interface NodeCore {
   /** Resolves when the transaction is final here, or after `waitMs`, or on abort; undefined when too many wait already. */
   waitForFinal(hash: TransactionHash, options: { readonly waitMs: number; readonly signal: AbortSignal }): Promise<void> | undefined;
   /** OL1. Undefined where the application is no ledger. */
-  readonly orderLinks: OrderLinks | undefined;
+  readonly orderLinks: OrderLinkHost | undefined;
   readonly proofs: Proofs;
   /** SP14: the newest final blocks may be missing here, unless `proofs.whenStored` was awaited. */
   blockAt(height: Height): StoredBlock | undefined;

@@ -112,6 +112,8 @@ export class Contract implements Row {
   price = NO_PRICE;
   /** The price at which the watch list values accounts: `price`, or the new one while the marks move (X45). */
   watched = NO_PRICE;
+  /** X158: whether a series is stale although the index, which is valid, is all that its mark needs. */
+  isMarkedByIndex?(timeMs: number): boolean;
   /** Set by `Store.noteActivity`: it is live, or stale as in X158, and its market is open. */
   isActive = false;
   /** X70: no trigger fires at a mark strictly between these. */
@@ -137,11 +139,6 @@ export class Contract implements Row {
   /** The price of the underlying in ticks, which differs from the mark only for an option. */
   get forward(): number {
     return this.price.mark;
-  }
-
-  /** X158: whether it is stale although the index, which is valid, is all that its mark needs. */
-  isMarkedByIndex(_timeMs: number): boolean {
-    return false;
   }
 
   /** What one lot counts for in caps, shares and offers. */

@@ -90,7 +90,7 @@ export class Store implements Undoable {
   noteActivity(): void {
     const { markets, block } = this.context;
     const note = (contract: Contract): void => {
-      const hasMark = contract.status === STATUS.live || contract.isMarkedByIndex(block.timeMs);
+      const hasMark = contract.status === STATUS.live || contract.isMarkedByIndex?.(block.timeMs) === true;
       contract.isActive = hasMark && markets.stateOf(contract.market) === MARKET_STATES.open;
     };
     this.contracts.forEach(note);

@@ -1,7 +1,8 @@
 /** OL3, OL8: a block's events by the owners of their orders, for order links. New blocks come from the execution's result, and older ones
  *  from the recorded history. A slot may change its owner, so the owners of a new block are noted right after its execution. */
 
-import type { OrderEventSource, OrderEvents } from "../../../node/modules/interface.ts";
+import type { OrderEventSource } from "../../../node/modules/interface.ts";
+import type { OrderEvents } from "../../../node/orders/interface.ts";
 import { fromHex } from "../../../types/bytes.ts";
 import { type AccountId, Height, type TimestampMs } from "../../../types/ids.ts";
 import { EVENT, MARKET_EVENT_BYTES, MARKET_EVENT_TYPES } from "../../../types/markets/market_event.ts";

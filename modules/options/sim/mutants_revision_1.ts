@@ -126,7 +126,7 @@ export const BUGS_OF_REVISION_1: readonly Omit<Mutant, "class">[] = [
     name: "stale-future-is-not-liquidated",
     rule: "X158",
     file: "modules/margin/state/store.ts",
-    find: " || contract.isMarkedByIndex(block.timeMs)",
+    find: " || contract.isMarkedByIndex?.(block.timeMs) === true",
     replace: "",
     what: "After an outage, a pair lets one side of a future go bankrupt.",
     test: "modules/margin/test/profit_revision_1.test.ts",

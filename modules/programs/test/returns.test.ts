@@ -30,7 +30,7 @@ const fetching = (grains, route = { from: 1, to: 0 }) =>
 function openWorld() {
   const beside = [
     { state: settlementState, parameters: { offerDeposit: 0n, noticeSeconds: 1, allowsShortNotice: true } },
-    { state: shardsState, parameters: { count: 2, planner: idOf("venue"), noticeMs: 0, gapMs: 0 } },
+    { state: shardsState, parameters: { count: 2, planner: idOf("venue"), noticeMs: 1, gapMs: 0 } },
     { state: revisionState },
   ];
   const world = new ProgramsWorld({ beside });
@@ -53,7 +53,10 @@ function openWorld() {
   const markets = () => ledger.service("markets");
   return Object.assign(world, {
     revise: () => world.upgrade(plannedModuleOf(revision)),
-    move: (to) => world.must(["venue", slotsOf(shards, "move", { market: SPOT, to })]),
+    move(to) {
+      world.must(["venue", slotsOf(shards, "move", { market: SPOT, to })]);
+      return world.run();
+    },
     ordersOf: (owner) => markets().openOrders({ owner, number: 0 }).length,
     /** On the hub and on shard 1. */
     dollars: () =>

@@ -1,4 +1,5 @@
-/** `sealstone private deposit`, `pay`, `balance`, `withdraw` and `exit` (ZK11). */
+/** `sealstone private deposit`, `pay`, `balance`, `withdraw` and `exit` (ZK11).
+ *  ZK28: an exit asks for a commitment first. */
 
 import type { Command } from "commander";
 import { ClientError } from "../../../client/modules/errors.ts";

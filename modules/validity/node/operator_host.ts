@@ -1,4 +1,5 @@
-/** ZK12: what an operator needs of its machine: a directory for its secrets, and an HTTP server. */
+/** ZK12: what an operator needs of its machine: a directory for its secrets, and an HTTP server.
+ *  ZK29: the operator checks payees by whole groups. */
 
 import { mkdirSync } from "node:fs";
 import { Hono } from "hono";

@@ -5,7 +5,7 @@ import type { WebSocket } from "ws";
 import type { AccountId, Height } from "../../../types/ids.ts";
 import { orderLinkRoute } from "../../../types/rpc/order_link.ts";
 import type { HostedModule } from "../../modules/interface.ts";
-import type { LinkRequest } from "../../orders/order_links.ts";
+import type { LinkRequest } from "../../orders/interface.ts";
 import type { NodeCore } from "../core.ts";
 import { badRequest, busy, failureResponse, notFound } from "../http/errors.ts";
 import { type ServedRoute, serve } from "../http/serve.ts";

@@ -1,4 +1,5 @@
-# The relayer is dead until long calls have filled both outboxes as far as BR77 allows, and then works them off.
+# The relayer is dead until long calls have filled both outboxes as far as one sender may, and then works them off.
+# Covers: BR77
 # yaml-language-server: $schema=../../../../simulator/scenario/scenario.schema.json
 version: 1
 name: bridges_full_outbox

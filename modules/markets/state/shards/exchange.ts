@@ -59,6 +59,7 @@ export class Exchange {
     const { block } = this.#side;
     const { links } = this.#set;
     const mover = this.#state.clearings.declared?.calleeOf<Mover>(MOVER);
+    // X145: a move that is due may still wait for a block that has its work.
     const move = mover?.run(() => mover.callbacks.dueMove());
     const isQuiet = move === undefined && this.#queues.transfers.length === 0;
     this.#startMatching();

@@ -1,0 +1,43 @@
+/** What routes, metrics and modules know of a node's order links. */
+
+import type { WebSocket } from "ws";
+import type { AccountId, Height, TimestampMs } from "../../types/ids.ts";
+import type { OrderLinkLimits } from "./limits.ts";
+
+export interface OrderLinkHost {
+  readonly limits: OrderLinkLimits;
+  readonly count: number;
+  readonly unsentBytes: number;
+  /** The transactions without an outcome, and how many have had each. */
+  readonly open: { readonly count: number; readonly outcomes: Readonly<Record<string, number>> };
+  /** How many links have ended, by reason. */
+  readonly ends: ReadonlyMap<string, number>;
+  add(socket: WebSocket, request: LinkRequest): void;
+}
+
+export interface LinkRequest {
+  /** The client's address and port. */
+  readonly connection: string;
+  readonly wantsAcks: boolean;
+  /** Without `from`, the feed begins after the height of the hello. */
+  readonly feed: (Omit<EventFeed, "from"> & { readonly from: Height | undefined }) | undefined;
+}
+
+export interface EventFeed {
+  readonly account: AccountId;
+  readonly from: Height;
+  /** Undefined: the node no longer has the events of that height. */
+  readonly eventsAt: (height: Height) => OrderEvents | undefined;
+}
+
+/** The market events of one block. */
+export interface OrderEvents {
+  readonly height: Height;
+  readonly timeMs: TimestampMs;
+  /** 64 bytes each (X58). */
+  readonly bytes: Uint8Array;
+  /** The events that concern an order of this account, ascending. */
+  indicesOf(account: AccountId): readonly number[];
+  /** The subaccounts of an event, each encoded as a `PARTY`: buyer and seller, or the order's own. */
+  partiesAt(index: number): readonly Uint8Array[];
+}
