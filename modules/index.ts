@@ -218,5 +218,10 @@ export const MODULES: readonly ModuleEntry[] = [
     sim: () => import("./hidden/sim/index.ts"),
   },
   { api: fastFinality, state: () => import("./fast_finality/state/index.ts") },
-  { api: revision, state: () => import("./revision/state/index.ts"), sim: () => import("./revision/sim/index.ts") },
+  {
+    api: revision,
+    state: () => import("./revision/state/index.ts"),
+    sim: () => import("./revision/sim/index.ts"),
+    commands: () => import("./revision/commands.ts"),
+  },
 ];

@@ -1,6 +1,7 @@
 /** `sealstone asset list`, `create` and `name`. */
 
 import type { Command } from "commander";
+import * as z from "zod";
 import { type AssetInfo, type MarketsClient, markets, type Receipt } from "../../client/index.ts";
 import { clientOf, sent } from "../../node/cli/client.ts";
 import type { ModuleCommands } from "../../node/cli/commands.ts";
@@ -9,11 +10,38 @@ import { fromOption, readSigner, type SignerChoice } from "../../node/cli/testne
 import { HELP_GROUPS } from "../../node/command/help_groups.ts";
 import { integerOf } from "../../node/command/options.ts";
 import { formatTable, type JsonChoice, printResult } from "../../node/command/result.ts";
-import { SYMBOL_RULE } from "../../types/assets/symbols.ts";
+import { strict } from "../../node/config/named_modules.ts";
+import { listField, type PlanForm, whole } from "../../node/config/plan_values.ts";
+import { formatSymbolList, isSymbol, parseSymbolList, SYMBOL_RULE, skeletonOf } from "../../types/assets/symbols.ts";
+import { InputError } from "../../types/assets/units.ts";
 
 type Options = SignerChoice & JsonChoice;
 
+const planForm: PlanForm<{ readonly assets: string }> = {
+  fields: {
+    assets: listField({
+      example: [{ asset: 1, symbol: "USD" }],
+      itemOf: () => strict({ asset: whole, symbol: z.string().refine(isSymbol, { error: `must be ${SYMBOL_RULE}` }) }),
+      format: formatSymbolList,
+    }),
+  },
+  check({ assets }) {
+    const list = parseSymbolList(assets);
+    if (list === undefined) throw new InputError('"assets" must be a list such as [{ "asset": 1, "symbol": "USD" }]');
+    for (const { asset, symbol } of list) {
+      if (!isSymbol(symbol)) throw new InputError(`the symbol of asset ${asset} must be ${SYMBOL_RULE}`);
+      const alike = list.find((other) => other.asset !== asset && skeletonOf(other.symbol) === skeletonOf(symbol));
+      if (alike !== undefined) throw new InputError(`the symbols of assets ${asset} and ${alike.asset} look alike`);
+    }
+  },
+  extendNames({ assets }, names) {
+    const added = (parseSymbolList(assets) ?? []).filter(({ symbol }) => !names.assets.some((each) => each.symbol === symbol));
+    return { ...names, assets: [...names.assets, ...added] };
+  },
+};
+
 export const commands: ModuleCommands = {
+  planForm,
   planDefaults: () => ({ assets: "" }),
   add,
   examples: {

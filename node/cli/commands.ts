@@ -1,6 +1,7 @@
 /** How a module adds commands to the command line. */
 
 import type { Command } from "commander";
+import type { PlanForm } from "../config/plan_values.ts";
 import type { NodeChoice } from "./node_option.ts";
 
 /** A command's action sets its exit code here. */
@@ -25,6 +26,8 @@ export interface ModuleCommands {
   readonly planParameters?:
     | ((json: unknown) => Uint8Array | readonly { readonly path: readonly PropertyKey[]; readonly message: string }[])
     | undefined;
+  /** UP13: readable forms of the parameters, and the checks that need no chain. */
+  readonly planForm?: PlanForm | undefined;
   /** The "parameters" that `upgrade plan` writes. Null stands for a value that the operators must fill in. */
   readonly planDraft?: ((choice: NodeChoice) => Promise<unknown>) | undefined;
   /** Values for the parameters that the draft would leave null. */

@@ -3,15 +3,19 @@
 import * as z from "zod";
 import { declarationHashOf } from "../../crypto/table_proof.ts";
 import { withAllVersions } from "../../ledger/upgrades/known_modules.ts";
+import { InputError } from "../../types/assets/units.ts";
 import type { Layout, ModuleApi, Values } from "../../types/modules/declaration.ts";
 import { isRecord } from "../../types/modules/declaration_check.ts";
 import { PLAN_MODULES_MAX } from "../../types/modules/limits.ts";
 import type { PlannedModule } from "../../types/modules/upgrade_plan.ts";
 import { meantHint } from "../../types/near.ts";
+import { NO_NAMES, type PlanNames } from "./plan_names.ts";
+import { type PlanForm, type ReadingContext, readableFieldsOf } from "./plan_values.ts";
 
 /** The part of a module's commands that reading a plan needs. */
 interface PlanEncoding {
   readonly planParameters?: ((json: unknown) => Uint8Array | Mistakes) | undefined;
+  readonly planForm?: PlanForm | undefined;
 }
 
 export interface PlannableEntry<Commands = PlanEncoding> {
@@ -24,22 +28,55 @@ export type PlannableModule<Commands = PlanEncoding> = Partial<Commands> & { rea
 export const plannableOf = <Commands>(entries: readonly PlannableEntry<Commands>[]): Promise<readonly PlannableModule<Commands>[]> =>
   Promise.all(entries.map(async ({ api, commands }) => ({ ...((await commands?.())?.commands as Partial<Commands>), api })));
 
-export function namedModulesSchemaOf(modules: readonly PlannableModule[]) {
+/** The `modules` of a plan file. Their symbols stand for what `names` says. */
+export function namedModulesSchemaOf(modules: readonly PlannableModule[], names: PlanNames = NO_NAMES) {
   const listError = `must be a list of at most ${PLAN_MODULES_MAX} modules, each { "name", "version", "parameters" }; [] cancels a pending plan`;
   const entry = strict({
     name: z.string({ error: "must be the name of a module" }),
     version: integer(0xffff, "the version that is to run"),
     parameters: z.unknown().optional(),
-  }).transform((given, context) => {
-    const planned = plannedModuleFrom(given, modules);
-    if (!Array.isArray(planned)) return planned as PlannedModule;
-    for (const { path, message } of planned as Mistakes) context.issues.push({ code: "custom", input: given, path: [...path], message });
-    return z.NEVER;
   });
   return z
     .array(entry, { error: listError })
     .max(PLAN_MODULES_MAX, { error: listError })
-    .refine((list) => new Set(list.map(({ id }) => id)).size === list.length, { error: "names a module twice" });
+    .transform((entries, context) => {
+      const { planned, mistakes } = encodeModules(entries, { modules, names });
+      for (const { path, message } of mistakes) context.issues.push({ code: "custom", input: entries, path: [...path], message });
+      return planned;
+    });
+}
+
+export interface NamedModule {
+  readonly name: string;
+  /** The latest if left out. */
+  readonly version?: number | undefined;
+  readonly parameters?: unknown;
+}
+
+interface Encoding {
+  readonly modules: readonly PlannableModule[];
+  readonly names: PlanNames;
+  /** The values of parameters that an entry leaves out. Without it, every parameter must be given. */
+  readonly defaultsOf?: (api: ModuleApi) => Readonly<Record<string, unknown>> | undefined;
+}
+
+/** UP13: `planned` ascends by id. The path of a mistake begins with the index of its entry. */
+export function encodeModules(entries: readonly NamedModule[], encoding: Encoding) {
+  const { modules } = encoding;
+  const positionOf = ({ name }: NamedModule): number => modules.findIndex(({ api }) => api.name === name);
+  const planned: PlannedModule[] = [];
+  const mistakes: Mistakes[number][] = [];
+  let { names } = encoding;
+  // In the order of activation, so that a module knows the symbols that an earlier one gives.
+  for (const [index, entry] of [...entries.entries()].sort(([, left], [, right]) => positionOf(left) - positionOf(right))) {
+    const result = plannedModuleFrom(entry, { ...encoding, names });
+    if ("planned" in result) {
+      planned.push(result.planned);
+      names = result.names;
+    } else mistakes.push(...result.map(({ path, message }) => ({ path: [index, ...path], message })));
+  }
+  if (new Set(entries.map(({ name }) => name)).size < entries.length) mistakes.push({ path: [], message: "names a module twice" });
+  return { planned: planned.sort((left, right) => left.id - right.id), mistakes, names };
 }
 
 export function strict<Shape extends z.ZodRawShape>(shape: Shape) {
@@ -55,26 +92,60 @@ export function integer(max: number, hint: string) {
   return z.int({ error, abort: true }).min(1, { error }).max(max, { error });
 }
 
-type Mistakes = readonly { readonly path: readonly PropertyKey[]; readonly message: string }[];
+export type Mistakes = readonly { readonly path: readonly PropertyKey[]; readonly message: string }[];
 
 function plannedModuleFrom(
-  given: { readonly name: string; readonly version: number; readonly parameters?: unknown },
-  modules: readonly PlannableModule[],
-): PlannedModule | Mistakes {
-  const { name, version } = given;
+  { name, version, parameters: given = {} }: NamedModule,
+  { modules, names, defaultsOf }: Encoding,
+): { readonly planned: PlannedModule; readonly names: PlanNames } | Mistakes {
   const named = withAllVersions(modules).filter(({ api }) => api.name === name);
   if (named.length === 0) {
-    const names = [...new Set(modules.map(({ api }) => api.name))];
-    const known = `this release has ${names.join(", ") || "none"}, and --application FILE adds your own`;
-    return [{ path: ["name"], message: `there is no module ${JSON.stringify(name)}${meantHint(name, names)}; ${known}` }];
+    const all = [...new Set(modules.map(({ api }) => api.name))];
+    const known = `this release has ${all.join(", ") || "none"}, and --application FILE adds your own`;
+    return [{ path: ["name"], message: `there is no module ${JSON.stringify(name)}${meantHint(name, all)}; ${known}` }];
   }
-  const module = named.find(({ api }) => api.version === version);
+  const module = named.findLast(({ api }) => api.version === (version ?? api.version));
   if (module === undefined)
     return [{ path: ["version"], message: `this release has version ${named.map(({ api }) => api.version).join(", ")} of "${name}"` }];
-  const { api, planParameters = (json) => encodeParameters(api.parameters, json) } = module;
-  const parameters = planParameters(given.parameters === undefined ? {} : given.parameters);
-  if (parameters instanceof Uint8Array) return { id: api.id, version, declaration: declarationHashOf(api), parameters };
-  return parameters.map(({ path, message }) => ({ path: ["parameters", ...path], message }));
+  const { api, planForm, planParameters = (json) => encodeParameters(api.parameters, json) } = module;
+  const read = readParameters(given, { module, context: { names, apis: modules.map((each) => each.api) } });
+  const parameters = planParameters(isRecord(read.json) ? { ...defaultsOf?.(api), ...read.json } : read.json);
+  const others = parameters instanceof Uint8Array ? [] : parameters.filter(({ path }) => !read.failed.has(path[0]));
+  const mistakes = [...read.mistakes, ...others.map(({ path, message }) => ({ path: path.map(read.keyOf), message }))];
+  if (!(parameters instanceof Uint8Array) || mistakes.length > 0)
+    return mistakes.map(({ path, message }) => ({ path: ["parameters", ...path], message }));
+  const planned = { id: api.id, version: api.version, declaration: declarationHashOf(api), parameters };
+  const values = api.legacy === undefined ? api.parameters.decode(parameters, 0) : undefined;
+  if (values === undefined) return { planned, names };
+  try {
+    planForm?.check?.(values, names);
+  } catch (error) {
+    if (!(error instanceof InputError)) throw error;
+    return [{ path: ["parameters"], message: error.message }];
+  }
+  return { planned, names: planForm?.extendNames?.(values, names) ?? names };
+}
+
+/** Replaces readable values by those of the declaration. Values in the declaration's own form stay as they are, and so do their bytes. */
+function readParameters(given: unknown, { module, context }: { readonly module: PlannableModule; readonly context: ReadingContext }) {
+  const mistakes: Mistakes[number][] = [];
+  const failed = new Set<PropertyKey | undefined>();
+  const keys = new Map<PropertyKey, string>();
+  const keyOf = (name: PropertyKey): PropertyKey => keys.get(name) ?? name;
+  if (!isRecord(given)) return { json: given, mistakes, failed, keyOf };
+  const json = { ...given };
+  for (const [name, { alias, isReadable, schemaOf }] of readableFieldsOf(module.api, module.planForm)) {
+    const key = alias !== undefined && Object.hasOwn(given, alias) ? alias : name;
+    if (!Object.hasOwn(given, key) || (key === name && !isReadable(given[key]))) continue;
+    if (key !== name && Object.hasOwn(given, name)) mistakes.push({ path: [key], message: `give "${key}" or "${name}", not both` });
+    const parsed = schemaOf(context).safeParse(given[key]);
+    delete json[key];
+    keys.set(name, key);
+    if (parsed.success) json[name] = parsed.data;
+    else failed.add(name);
+    for (const { path, message } of parsed.error?.issues ?? []) mistakes.push({ path: [key, ...path], message });
+  }
+  return { json, mistakes, failed, keyOf };
 }
 
 /** Every parameter must be given and none may be unknown: a mistyped name must not pass for a default. */

@@ -2,9 +2,9 @@
 
 import type { ModuleCommands, PlanTerms } from "../../node/cli/commands.ts";
 import { answered, type NodeChoice, rpcOf } from "../../node/cli/node_option.ts";
+import { defaultParametersOf, planTermsOf } from "../../node/cli/plan_defaults.ts";
 import { usageFailure } from "../../node/command/failure.ts";
 import type { PlannableModule } from "../../node/config/named_modules.ts";
-import { toHex } from "../../types/bytes.ts";
 import { declaredVersionsOf, type ModuleApi } from "../../types/modules/declaration.ts";
 import { REVISION_MODULES, revision } from "../../types/modules/revision.ts";
 import { PLAN_NAME_LENGTH_MAX } from "../../types/modules/upgrade_plan.ts";
@@ -45,8 +45,10 @@ export async function draftPlan({ names, height, modules, list, choice }: DraftR
     const present = active === latest && api.legacy === undefined ? list.modules.find(({ name }) => name === api.name) : undefined;
     const empty = Object.fromEntries(Object.keys(api.parameters.fields).map((field) => [field, null]));
     const draft = (await planDraft?.(choice)) ?? present?.parameters ?? (isRevision ? revisionParametersOf(list) : empty);
-    if (planDefaults !== undefined) terms ??= await termsOf(choice);
-    const parameters = planDefaults === undefined || terms === undefined ? draft : withDefaults(draft as object, planDefaults(terms));
+    const hasGaps = planDefaults !== undefined && Object.values(draft as object).includes(null);
+    if (hasGaps) terms ??= planTermsOf(answered(await rpcOf(choice).genesis(), choice).genesis);
+    const filled = hasGaps && terms !== undefined ? withDefaults(draft as object, defaultParametersOf({ planDefaults }, terms)) : draft;
+    const parameters = filled as Readonly<Record<string, unknown>>;
     // RV4: a revision goes up by one, from 0 too.
     entries.push({ name: api.name, version: active === 0 && !isRevision ? latest : Math.min(active + 1, latest), parameters });
   }
@@ -54,18 +56,9 @@ export async function draftPlan({ names, height, modules, list, choice }: DraftR
   return { chainId: list.chainId, name, sequence: list.nextSequence, height, modules: entries };
 }
 
-async function termsOf(choice: NodeChoice): Promise<PlanTerms> {
-  const { assets, parameters } = answered(await rpcOf(choice).genesis(), choice).genesis;
-  const decimals = assets.find(({ asset }) => asset === parameters.feeAsset)?.decimals;
-  const { feePerTransaction, feePerOperation } = parameters;
-  const amountOf = (exponent: number) => (decimals === undefined ? undefined : 10n ** BigInt(Math.max(0, decimals + exponent)));
-  return { feePerTransaction, feePerOperation, amountOf };
-}
-
 /** Replaces the nulls for which there is a default. */
 function withDefaults(draft: object, defaults: Readonly<Record<string, unknown>>): object {
-  const jsonOf = (value: unknown): unknown => (typeof value === "bigint" ? `${value}` : value instanceof Uint8Array ? toHex(value) : value);
-  return Object.fromEntries(Object.entries(draft).map(([field, value]) => [field, value ?? jsonOf(defaults[field]) ?? null]));
+  return Object.fromEntries(Object.entries(draft).map(([field, value]) => [field, value ?? defaults[field] ?? null]));
 }
 
 /** Those of the chain's revision, or else zeros, which stand for the defaults (RW3). */

@@ -6,6 +6,7 @@ import { usageFailure } from "../../node/command/failure.ts";
 import { describeIssues } from "../../node/config/json_file.ts";
 import { readJson } from "../../node/config/json_text.ts";
 import { integer, namedModulesSchemaOf, type PlannableModule, strict } from "../../node/config/named_modules.ts";
+import { NO_NAMES, type PlanNames, planNamesSchema } from "../../node/config/plan_names.ts";
 import { readTextFile } from "../../node/config/text_file.ts";
 import { fromHex, toHex } from "../../types/bytes.ts";
 import type { ChainId } from "../../types/ids.ts";
@@ -26,20 +27,23 @@ export interface PlanFile {
   readonly plan: UpgradePlan;
   /** Undefined for a plan as the operator wrote it. */
   readonly signature: PlanSignature | undefined;
+  /** What the file says that its symbols stand for. */
+  readonly names?: PlanNames;
 }
 
-/** Reads a plan, or a signature, which carries its plan. Throws CommandFailure "usage" that names every mistake. */
-export async function readPlanFile(path: string, modules: readonly PlannableModule[]): Promise<PlanFile> {
+/** Reads a plan, or a signature, which carries its plan. `known` serves a plan that has no `names` of its own. Throws CommandFailure "usage" that names every mistake. */
+export async function readPlanFile(path: string, modules: readonly PlannableModule[], known: PlanNames = NO_NAMES): Promise<PlanFile> {
   const json = readJson(await readTextFile(path, "file"));
   if (!json.ok) throw usageFailure(`${path} is not JSON: ${json.message}`);
   // Validators sign what they read, so a name that stands twice is a mistake here, not a warning.
   if (json.repeated.length > 0)
     throw usageFailure(`${path}: ${json.repeated.join("\n").replaceAll("the last one counts; remove the other", "remove one")}`);
   if (isRecord(json.value) && "signature" in json.value) return readSignature(path, json.value);
-  const parsed = planSchemaOf(modules).safeParse(json.value);
+  const own = planNamesSchema.safeParse(isRecord(json.value) ? json.value.names : undefined).data;
+  const parsed = planSchemaOf(modules, own ?? known).safeParse(json.value);
   if (!parsed.success) throw usageFailure(`plan ${path} has mistakes:\n${describeIssues(parsed.error).join("\n")}`);
-  const { chainId, ...plan } = parsed.data;
-  return { path, chainId, plan: { ...plan, modules: plan.modules.toSorted((left, right) => left.id - right.id) }, signature: undefined };
+  const { chainId, names, ...plan } = parsed.data;
+  return { path, chainId, plan, signature: undefined, ...(names !== undefined && { names }) };
 }
 
 const signatureSchema = t.object({ chainId: t.id<ChainId>(), plan: t.hex(PLAN_BYTES_MAX), publicKey: t.hash, signature: t.hex(64) });
@@ -63,7 +67,7 @@ function readSignature(path: string, json: unknown): PlanFile {
 export const isSamePlan = (left: PlanFile, right: PlanFile): boolean =>
   toHex(planSigningBytes(left.chainId, left.plan)) === toHex(planSigningBytes(right.chainId, right.plan));
 
-function planSchemaOf(modules: readonly PlannableModule[]) {
+function planSchemaOf(modules: readonly PlannableModule[], names: PlanNames) {
   const chainError = "must be the chain's id, 64 hex digits; `sealstone upgrade show` prints it";
   const nameError = `must be 1 to ${PLAN_NAME_LENGTH_MAX} printable ASCII characters`;
   return strict({
@@ -74,6 +78,7 @@ function planSchemaOf(modules: readonly PlannableModule[]) {
     name: z.string({ error: nameError }).regex(new RegExp(`^[ -~]{1,${PLAN_NAME_LENGTH_MAX}}$`), { error: nameError }),
     sequence: integer(2 ** 32 - 1, "`nextSequence` of `sealstone upgrade show`"),
     height: integer(Number.MAX_SAFE_INTEGER, "the first block that runs these versions"),
-    modules: namedModulesSchemaOf(modules),
+    modules: namedModulesSchemaOf(modules, names),
+    names: planNamesSchema.optional(),
   });
 }

@@ -5,6 +5,8 @@ export const DAILY_LIMITS_MAX = 8;
 export const DAILY_LIMIT_BYTES = 12;
 export const REASON_BYTES_MAX = 64;
 export const LISTED_MAX = 1_000;
+/** X57: a week. */
+export const MEASURE_SECONDS_MAX = 604_800;
 
 /** The figures of modules/guards/SPEC.md. */
 export const DEFAULT_GUARD_PARAMETERS = {

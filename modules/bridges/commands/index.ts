@@ -2,6 +2,7 @@
 
 import type { ModuleCommands } from "../../../node/cli/commands.ts";
 import { HELP_GROUPS } from "../../../node/command/help_groups.ts";
+import { smallFeeAmount } from "../../../node/config/plan_values.ts";
 import { NO_THAW } from "../../../types/bridges/bridges.ts";
 import { HOLD_MS_DEFAULT } from "../../../types/bridges/terms.ts";
 import { addReading, addVenue } from "./bridge.ts";
@@ -9,6 +10,7 @@ import { addCall, addPledges } from "./packets.ts";
 import { addRelay } from "./relay.ts";
 
 export const commands: ModuleCommands = {
+  planForm: { fields: { packetFee: smallFeeAmount, gasFee: smallFeeAmount } },
   planDefaults: (terms) => ({ packetFee: terms.feePerTransaction, gasFee: terms.feePerOperation, holdMs: HOLD_MS_DEFAULT, ...NO_THAW }),
   add(program, ending) {
     const bridge = program.command("bridge").description("show and manage the bridges to other chains").helpGroup(HELP_GROUPS.accounts);

@@ -4,9 +4,12 @@ import type { ModuleCommands } from "../../../node/cli/commands.ts";
 import { answered, rpcOf } from "../../../node/cli/node_option.ts";
 import { parametersFrom } from "../parameters.ts";
 import { addForecast, FORECAST_EXAMPLES } from "./forecast.ts";
+import { planForm } from "./plan_form.ts";
 import { addPrices } from "./prices.ts";
 
 export const commands: ModuleCommands = {
+  planDefaults: (terms) => ({ ...parametersFrom(terms), transactionTarget: undefined, gasTarget: undefined }),
+  planForm,
   add(program) {
     addPrices(program);
     addForecast(program);

@@ -9,7 +9,8 @@ import { readSigner, resolveAccount, type SignerChoice } from "../../../node/cli
 import { HELP_GROUPS } from "../../../node/command/help_groups.ts";
 import { integerOf } from "../../../node/command/options.ts";
 import type { JsonChoice } from "../../../node/command/result.ts";
-import { DEFAULT_GUARD_PARAMETERS } from "../../../types/guards/limits.ts";
+import { requireRange } from "../../../node/config/plan_values.ts";
+import { DEFAULT_GUARD_PARAMETERS, MEASURE_SECONDS_MAX } from "../../../types/guards/limits.ts";
 import { print, withSigner } from "../../markets/commands/options.ts";
 import { addSurveil, SURVEIL_EXAMPLES } from "./surveil.ts";
 import { describeOverview, describeProtection, describeStatus, timeText } from "./text.ts";
@@ -36,7 +37,14 @@ export const commands: ModuleCommands = {
       });
     addSurveil(program);
   },
-  planDraft: async () => DEFAULT_GUARD_PARAMETERS,
+  planDefaults: () => DEFAULT_GUARD_PARAMETERS,
+  planForm: {
+    check(values: typeof DEFAULT_GUARD_PARAMETERS) {
+      for (const name of ["pauseSeconds", "changeSeconds", "sealedSeconds"] as const)
+        requireRange(values[name], { name, min: name === "sealedSeconds" ? 0 : 1, max: MEASURE_SECONDS_MAX });
+      requireRange(values.lossUnitsMin, { name: "lossUnitsMin", min: 1, max: 2 ** 32 - 1 });
+    },
+  },
   examples: {
     guard: ["guard --from 1", "guard set --loss 500 --from 1", "guard pause --from 1", "guard list"],
     "guard status": ["guard status --from 1", "guard status ACCOUNT --subaccount 2 --json"],

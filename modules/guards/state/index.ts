@@ -2,6 +2,7 @@
 
 import { decoded, decodedUrgency, type Handlers, implement } from "../../../ledger/modules/interface.ts";
 import type { Pins } from "../../../ledger/modules/kernel_access.ts";
+import { MEASURE_SECONDS_MAX } from "../../../types/guards/limits.ts";
 import { guards } from "../api.ts";
 import type { Given, GuardsContext } from "./context.ts";
 import { KeyPins } from "./key_pins.ts";
@@ -12,8 +13,6 @@ import { createQueries } from "./queries.ts";
 
 /** Ending an order calls margin, whose work differs between nodes. The limits of the markets and of this module bound it instead. */
 const UNREACHED = Number.MAX_SAFE_INTEGER;
-/** X57: a week. */
-const MEASURE_SECONDS_MAX = 604_800;
 
 export const state = implement(guards, (given: Given) => handlersOf({ ...given, keyPins: new KeyPins(given) }));
 

@@ -14,6 +14,7 @@ import { reportGoverned } from "../../margin/commands/venue.ts";
 import { print } from "../../markets/commands/options.ts";
 import { addMarginCommands } from "./margin.ts";
 import { addSigned, explained, limitsOf, type Options, POOL, walletOf } from "./options.ts";
+import { planForm } from "./plan_form.ts";
 import { describeAccount, describeChange, describePool, describePools } from "./text.ts";
 
 interface OpenOptions extends Options {
@@ -24,7 +25,8 @@ interface OpenOptions extends Options {
 }
 
 export const commands: ModuleCommands = {
-  planDefaults: ({ amountOf }) => ({ accountFee: amountOf(0) }),
+  planForm,
+  planDefaults: ({ amountOf }) => ({ accountFee: amountOf(0), patienceMs: PATIENCE_MS, pools: "" }),
   add(program) {
     const parent = program.command("hidden").description("trade in hidden auctions and with private margin").helpGroup(HELP_GROUPS.trading);
     addOwnerCommands(parent);

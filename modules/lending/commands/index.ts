@@ -11,12 +11,15 @@ import { PERIOD_SECONDS_DEFAULT } from "../../../types/lending/terms.ts";
 import { ACCOUNT, addOwn, type Options, own, report } from "../../margin/commands/options.ts";
 import { reportGoverned } from "../../margin/commands/venue.ts";
 import { print, withSigner } from "../../markets/commands/options.ts";
+import { planForm } from "./plan_form.ts";
 import { describeCollateral, describeLender, describeLoan, describePools } from "./text.ts";
 
 const POOL = ["[asset]", "the pool's asset, such as USD; needed if there are several"] as const;
 const ASSET = ["<asset>", "a symbol such as ETH"] as const;
 
 export const commands: ModuleCommands = {
+  planDefaults: () => ({ collateral: "", periodSeconds: PERIOD_SECONDS_DEFAULT }),
+  planForm,
   add(program) {
     addLend(program.command("lend").description("lend money to margin accounts, and earn interest"));
     const collateral = program.command("collateral").description("post other assets as margin, and borrow against them");

@@ -10,12 +10,15 @@ import { print } from "../../markets/commands/options.ts";
 import { addMoney, addPositions, addSettings, addStatus } from "./account.ts";
 import { addLiquidation } from "./liquidation.ts";
 import { type Options, readerOf } from "./options.ts";
+import { planForm } from "./plan_form.ts";
 import { addProfitTerms, addWithdrawals } from "./profits.ts";
 import { describeContracts, describeRisk } from "./text.ts";
 import { addOrders, addTriggers } from "./trading.ts";
 import { addVenue } from "./venue.ts";
 
 export const commands: ModuleCommands = {
+  planDefaults: () => ({ contracts: "", ...DEFAULT_CONTRACT_FEES }),
+  planForm,
   add(program) {
     const margin = program.command("margin").description("trade perpetuals, and manage a margin account");
     for (const add of [addContracts, addStatus, addMoney, addWithdrawals, addOrders, addTriggers, addSettings, addRisk]) add(margin);

@@ -9,12 +9,14 @@ import { marketParametersCodec } from "../../../types/genesis.ts";
 import { DEFAULT_MARKET_FIGURES } from "../../../types/markets/markets.ts";
 import { marketsRoute } from "../../../types/markets/routes.ts";
 import { findMarketsError, MARKETS_GENESIS_ADVICE } from "../state/genesis_markets.ts";
+import { planForm } from "./plan_form.ts";
 import { addReading } from "./reading.ts";
 import { addTrading } from "./trading.ts";
 import { addVenue } from "./venue.ts";
 
 export const commands: ModuleCommands = {
-  planDefaults: ({ amountOf }) => ({ subaccountFee: amountOf(-2) }),
+  planForm,
+  planDefaults: ({ amountOf }) => ({ subaccountFee: amountOf(-2), ...DEFAULT_MARKET_FIGURES }),
   add(program, ending) {
     addReading(program);
     addTrading(program, ending);

@@ -9,6 +9,7 @@ const NAMES = ["status", "register", "rotate", "leave", "approve", "address", "o
 const run: Subcommand = async (args) => (await import("./request.ts")).runMemberCommand(args);
 
 export const commands: ModuleCommands = {
+  planDefaults: () => ({ ...DEFAULT_MEMBERS_PARAMETERS, epochRules2FromHeight: undefined }),
   planDraft: async () => ({ ...DEFAULT_MEMBERS_PARAMETERS, epochRules2FromHeight: undefined }),
   validator: Object.fromEntries(NAMES.map((name) => [name, run])),
   planParameters,

@@ -1,7 +1,8 @@
 /** The commands of options. */
 
 import type { ModuleCommands } from "../../../node/cli/commands.ts";
-import { DEFAULT_OPTIONS_PARAMETERS } from "../../../types/options/series.ts";
+import { requireRange } from "../../../node/config/plan_values.ts";
+import { DEFAULT_OPTIONS_PARAMETERS, PARAMETER_SECONDS_MAX } from "../../../types/options/series.ts";
 import { addOrders, addReads, addVenue } from "./series.ts";
 import { addVault } from "./vault.ts";
 
@@ -11,7 +12,12 @@ export const commands: ModuleCommands = {
     for (const add of [addReads, addOrders, addVenue]) add(options);
     addVault(program);
   },
-  planDraft: async () => DEFAULT_OPTIONS_PARAMETERS,
+  planDefaults: () => DEFAULT_OPTIONS_PARAMETERS,
+  planForm: {
+    check(values: Readonly<Record<"windowSeconds" | "restSeconds", number>>) {
+      for (const [name, seconds] of Object.entries(values)) requireRange(seconds, { name, min: 1, max: PARAMETER_SECONDS_MAX });
+    },
+  },
   examples: {
     options: ["options chain BTC", "options buy 0.5 BTC-25DEC26-60000-C --from 1", "options portfolio --from 1"],
     "options expiries": ["options expiries"],

@@ -3,9 +3,11 @@
 import type { ModuleCommands } from "../../../node/cli/commands.ts";
 import { addFeedSet } from "./feed_set.ts";
 import { addFeeds } from "./feeds.ts";
+import { planForm } from "./plan_form.ts";
 import { addReporter } from "./reporter.ts";
 
 export const commands: ModuleCommands = {
+  planForm,
   planDefaults: () => ({ reporters: "", feeds: "" }),
   add(program, ending) {
     addFeeds(program);

@@ -5,6 +5,10 @@ import { orFail, withTrustOptions } from "../../../node/cli/client.ts";
 import type { ModuleCommands } from "../../../node/cli/commands.ts";
 import { fromOption } from "../../../node/cli/testnet_account.ts";
 import { HELP_GROUPS } from "../../../node/command/help_groups.ts";
+import { accountsField } from "../../../node/config/plan_values.ts";
+import { InputError } from "../../../types/assets/units.ts";
+import { DEPLOYERS_MAX } from "../../../types/programs/limits.ts";
+import { decodeDeployers } from "../../../types/programs/programs.ts";
 import { AUTHOR_EXAMPLES, addAuthorCommands } from "./author.ts";
 import { call, deploy, upload, view } from "./calls.ts";
 import { list, type ReadChoice, show } from "./records.ts";
@@ -13,6 +17,12 @@ const ARGUMENTS = "NAME=VALUE for each argument that the program describes";
 const CODE = "a .wasm file, a directory with a program.wasm or a built Cargo project";
 
 export const commands: ModuleCommands = {
+  planForm: {
+    fields: { deployers: accountsField({ example: ["ACCOUNT1", "ACCOUNT2"], max: DEPLOYERS_MAX }) },
+    check({ deployers }: { readonly deployers: Uint8Array }) {
+      if (decodeDeployers(deployers) === undefined) throw new InputError('"deployers" must be a list of accounts');
+    },
+  },
   planDefaults: ({ amountOf }) => ({ deposit: amountOf(0), byteDeposit: amountOf(-4), cellDeposit: amountOf(-2), isOpen: false }),
   add(program) {
     const parent = program.command("program").description("write, deploy and call WebAssembly programs").helpGroup(HELP_GROUPS.accounts);

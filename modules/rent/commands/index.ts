@@ -2,10 +2,16 @@
 
 import type { ModuleCommands } from "../../../node/cli/commands.ts";
 import { HELP_GROUPS } from "../../../node/command/help_groups.ts";
+import { requireRange, smallFeeAmount } from "../../../node/config/plan_values.ts";
+import { DAY_MS_MIN } from "../../../types/rent/leaf.ts";
 import { addKeep } from "./keep.ts";
 import { addExport, addRenew, addRevive, addShow } from "./owner.ts";
 
 export const commands: ModuleCommands = {
+  planForm: {
+    fields: { rentPerDay: smallFeeAmount },
+    check: ({ dayMs }: { readonly dayMs: number }) => requireRange(dayMs, { name: "dayMs", min: DAY_MS_MIN, max: 2 ** 32 - 1 }),
+  },
   planDefaults: ({ feePerOperation }) => ({ rentPerDay: Math.max(1, feePerOperation), dayMs: 86_400_000 }),
   add(program) {
     addRenew(program);

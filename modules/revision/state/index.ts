@@ -4,10 +4,7 @@
 import { rowsOf } from "../../../ledger/modules/funds.ts";
 import { implement } from "../../../ledger/modules/interface.ts";
 import { revision } from "../api.ts";
-
-/** With these, no deposit overflows an amount, and the tables of `revision` never fill. */
-const RECORD_DEPOSIT_MAX = 2n ** 64n - 1n;
-const RECORDS_MAX = 2 ** 27;
+import { RECORD_DEPOSIT_MAX, RECORDS_MAX } from "../limits.ts";
 
 export const state = implement(revision, ({ parameters, tables }) => {
   if (parameters.recordDeposit > RECORD_DEPOSIT_MAX) throw new TypeError('the parameter "recordDeposit" must be below 2^64');

@@ -1,10 +1,17 @@
 /** The commands of settlement. */
 
 import type { ModuleCommands } from "../../../node/cli/commands.ts";
+import { requireRange } from "../../../node/config/plan_values.ts";
+import { NOTICE_SECONDS_MIN } from "../../../types/settlement/settlement.ts";
 import { addDividends } from "./dividends.ts";
 import { addOffers } from "./offers.ts";
 
 export const commands: ModuleCommands = {
+  planForm: {
+    check({ noticeSeconds, allowsShortNotice }: { readonly noticeSeconds: number; readonly allowsShortNotice: boolean }) {
+      if (!allowsShortNotice) requireRange(noticeSeconds, { name: "noticeSeconds", min: NOTICE_SECONDS_MIN, max: 2 ** 32 - 1 });
+    },
+  },
   planDefaults: ({ amountOf }) => ({ offerDeposit: amountOf(0), noticeSeconds: 86_400, allowsShortNotice: false }),
   add(program) {
     addOffers(program);

@@ -2,11 +2,14 @@
 
 import type { ModuleCommands } from "../../../node/cli/commands.ts";
 import { HELP_GROUPS } from "../../../node/command/help_groups.ts";
+import { requireRange } from "../../../node/config/plan_values.ts";
+import { SHARDS_MAX } from "../../../types/shards/limits.ts";
 import { addMove, addTransfer } from "./moving.ts";
 import { addPlan } from "./plan.ts";
 import { addShow } from "./show.ts";
 
 export const commands: ModuleCommands = {
+  planForm: { check: ({ count }: { readonly count: number }) => requireRange(count, { name: "count", min: 0, max: SHARDS_MAX }) },
   planDefaults: () => ({ count: 2, noticeMs: 10_000, gapMs: 60_000 }),
   add(program) {
     const shards = program

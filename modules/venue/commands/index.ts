@@ -10,6 +10,7 @@ import { fromOption, readSigner, type SignerChoice } from "../../../node/cli/tes
 import { HELP_GROUPS } from "../../../node/command/help_groups.ts";
 import { integerOf } from "../../../node/command/options.ts";
 import { type JsonChoice, printResult } from "../../../node/command/result.ts";
+import { account } from "../../../node/config/plan_values.ts";
 import { venueKeysSchema } from "../../../node/config/venue_keys.ts";
 import { VENUE_DELAY_MS_DEFAULT, VENUE_KEYS_MAX } from "../../../types/venue/venue.ts";
 import { auctionsOf, BATCH, stateOf } from "../../markets/commands/venue.ts";
@@ -22,6 +23,12 @@ type Options = TrustChoice & SignerChoice & JsonChoice;
 const NO_PROOF = { prove: false } as const;
 
 export const commands: ModuleCommands = {
+  planDefaults: () => ({ delayMs: VENUE_DELAY_MS_DEFAULT }),
+  planForm: {
+    fields: { keys: { example: ["ACCOUNT1", "ACCOUNT2", "ACCOUNT3"], isReadable: Array.isArray, schemaOf: () => account.array() } },
+    examples: { threshold: 2 },
+    note: `From then on the venue's operations, such as opening a market, are announced ("sealstone venue announce") and wait for delayMs: ${VENUE_DELAY_MS_DEFAULT / 3_600_000} hours unless you change it. "market open" is then refused.`,
+  },
   add,
   planParameters(json) {
     const parsed = venueKeysSchema.safeParse(json);

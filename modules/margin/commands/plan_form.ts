@@ -1,0 +1,42 @@
+/** UP13: the contracts of a plan, as a list. */
+
+import { strict } from "../../../node/config/named_modules.ts";
+import { assetNumber, decimal, feedSymbol, listField, type PlanForm, percent, whole } from "../../../node/config/plan_values.ts";
+import { formatPercent, InputError, parseDecimal, parseSteps, stepOfDecimals } from "../../../types/assets/units.ts";
+import * as bounds from "../../../types/margin/contracts.ts";
+import type { Values } from "../../../types/modules/declaration.ts";
+import type { margin } from "../api.ts";
+
+export const planForm: PlanForm<Values<typeof margin.parameters.fields>> = {
+  fields: {
+    contracts: listField({
+      example: [{ feed: "ETH/USD", quote: "USD", lot: "0.01", tick: "0.1", initialMargin: "10%", capUnits: 2_000_000 }],
+      itemOf: (names) =>
+        strict({
+          feed: feedSymbol,
+          quote: assetNumber(names),
+          lot: decimal,
+          tick: decimal,
+          initialMargin: percent.default(bounds.INITIAL_PPM_DEFAULT),
+          capUnits: whole.default(bounds.CAP_UNITS_DEFAULT),
+        }).transform(({ quote, initialMargin, ...rest }) => ({ ...rest, asset: quote, initialPpm: initialMargin })),
+      format: bounds.formatContractList,
+    }),
+  },
+  check({ contracts, takerPpm, makerPpm, rebatePpm }, names) {
+    for (const { feed, asset, lot, tick, initialPpm, capUnits } of bounds.parseContractList(contracts)) {
+      if (Math.max(asset, capUnits) >= 2 ** 32) throw new InputError(`the asset and the cap of ${feed} must be below 2^32`);
+      if (parseDecimal(lot, "a lot").numerator * parseDecimal(tick, "a tick").numerator === 0n)
+        throw new InputError(`the lot and the tick of ${feed} must be above 0`);
+      const decimals = names.feeds?.find(({ symbol }) => symbol === feed)?.decimals;
+      if (decimals !== undefined) parseSteps(tick, stepOfDecimals(decimals), `for the decimals of the feed ${feed}, the tick`);
+      const [least, most] = [bounds.INITIAL_PPM_MIN, bounds.INITIAL_PPM_MAX];
+      if (initialPpm < least || initialPpm > most)
+        throw new InputError(`the initial margin of ${feed} must be from ${formatPercent(least)} to ${formatPercent(most)}`);
+      const feePpmMax = Math.min(bounds.FEE_PPM_MAX, Math.floor(initialPpm / 4));
+      if (Math.max(takerPpm, makerPpm) > feePpmMax) throw new InputError(`the fees of ${feed} must be at most ${formatPercent(feePpmMax)}`);
+      if (rebatePpm > takerPpm || (makerPpm > 0 && rebatePpm > 0))
+        throw new InputError("a rebate must be at most the taker fee, and needs a maker fee of 0");
+    }
+  },
+};
