@@ -43,6 +43,7 @@ export interface SealedCluster extends Cluster {
 }
 
 interface SealChange {
+  readonly expiresAfter?: number;
   readonly fee?: number;
   readonly message?: Uint8Array;
   /** One transfer of 1 when left out. */
@@ -87,7 +88,7 @@ export function createSealedCluster({ sealing, rules = LATEST_RULES, ...options 
         nonce,
         gasLimit: 4,
         fee: change.fee ?? 10,
-        expiryHeight: Height.plus(node.replica.status.executedHeight, 1_000),
+        expiryHeight: Height.plus(node.replica.status.executedHeight, change.expiresAfter ?? 1_000),
       },
       content: change.message ?? { operations: change.operations ?? [operationOf({ account: userOf((user + 1) % USERS) })] },
       suite: change.isHopeless === true ? hopeless(world) : world.suite,

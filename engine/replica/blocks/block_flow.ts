@@ -45,14 +45,16 @@ export function seekBlocks(context: Context, { isLate }: { readonly isLate: bool
   }
 }
 
-/** The missing blocks near the front of `run`, in batches of consecutive heights. */
+/** The missing blocks near the front of `run`, in batches of consecutive heights. Openings are requested once a second, in `REQUESTS_MAX`
+ *  batches. So a batch for openings also spans the blocks between them, or a node would gain only four sealed blocks a second. */
 function* portionsOf(
   context: Context,
   run: readonly HashedHeader[],
   { asked, isLate }: { readonly asked: ReadonlySet<BlockHash>; readonly isLate: boolean },
 ): Generator<readonly HashedHeader[]> {
   let portion: HashedHeader[] = [];
-  let [ahead, aheadBytes, portionBytes] = [0, 0, 0];
+  let [ahead, aheadBytes, portionBytes, wantedLength] = [0, 0, 0, 0];
+  const { served } = context.blocks.catchUp;
   for (const entry of run) {
     const { bodyBytes } = entry.header;
     ahead++;
@@ -60,20 +62,22 @@ function* portionsOf(
     if (ahead > AHEAD_BLOCKS_MAX || (ahead > 1 && aheadBytes > AHEAD_BYTES_MAX)) break;
     const isWanted = !asked.has(entry.blockHash) && (isAbsent(context, entry) || (isLate && isUnopened(context, entry)));
     const isFull = portion.length >= PORTION_BLOCKS_MAX || portionBytes + bodyBytes > PORTION_BYTES_MAX;
-    if (portion.length > 0 && (!isWanted || isFull)) {
-      yield portion;
+    const maySpan = isLate && !asked.has(entry.blockHash) && !served.has(entry.blockHash);
+    if (portion.length > 0 && (!(isWanted || maySpan) || isFull)) {
+      yield portion.slice(0, wantedLength);
       [portion, portionBytes] = [[], 0];
     }
-    if (!isWanted) continue;
+    if (!isWanted && portion.length === 0) continue;
     portion.push(entry);
     portionBytes += bodyBytes;
+    if (isWanted) wantedLength = portion.length;
     // A partly served block fetches the rest of its openings separately.
-    if (context.blocks.catchUp.served.has(entry.blockHash)) {
+    if (served.has(entry.blockHash)) {
       yield portion;
       [portion, portionBytes] = [[], 0];
     }
   }
-  if (portion.length > 0) yield portion;
+  if (portion.length > 0) yield portion.slice(0, wantedLength);
 }
 
 /** A validator that still lacks the body of a final block fetches it at once. An observer waits, since the transactions are still in

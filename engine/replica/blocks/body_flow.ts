@@ -83,6 +83,8 @@ export function fetchMissing(context: Context): void {
     const graceMs = (body.graceEndMs ?? nowMs) - nowMs;
     if (graceMs > 0) againMs = Math.min(againMs, Math.ceil(graceMs));
     if (graceMs > 0 || isRequested(context, "transactions", body.blockHash)) continue;
+    // The whole block is downloaded and waits for its turn. Peers keep the transactions of only their last few blocks in memory.
+    if (context.blocks.catchUp.served.has(body.blockHash)) continue;
     const hashes = body.transactions.missing(BODY_REQUEST_TRANSACTIONS_MAX);
     const candidates = body.fetches === 0 ? peersOf(body.from) : [];
     body.fetches++;

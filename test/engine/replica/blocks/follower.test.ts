@@ -18,8 +18,8 @@ interface Following {
   readonly observer: ClusterNode;
   /** What the observer has asked for since it was there. */
   asked(): readonly string[];
-  /** Twenty transactions a second. Returns by how many blocks the observer was behind at most. */
-  work(): number;
+  /** Twenty transactions a second. Returns by how many seconds the observer was behind at most. */
+  work(expiresAfter?: number): number;
 }
 
 /** `passes`: does this message reach the observer? */
@@ -33,12 +33,14 @@ function follow(seed: number, passes: (passing: Passing, following: Following) =
     cluster,
     observer,
     asked: () => observer.effects.slice(before).flatMap((effect) => (effect.type === "request" ? [effect.request.type] : [])),
-    work() {
+    work(expiresAfter = 300) {
+      const heights: number[] = [];
       let behindMax = 0;
       for (let round = 0; round < 20 * SECONDS; round++) {
-        cluster.submitSealed(round % VALIDATORS, round % 8);
+        cluster.submitSealed(round % VALIDATORS, round % 8, { expiresAfter });
         cluster.run({ forMs: 50 });
-        behindMax = Math.max(behindMax, validator.finalized.length - observer.finalized.length);
+        heights.push(validator.finalized.length);
+        behindMax = Math.max(behindMax, heights.filter((height) => height > observer.finalized.length).length / 20);
       }
       cluster.run({ forMs: 3_000 });
       return behindMax;
@@ -76,7 +78,7 @@ t.test("observer: transactions come long after their blocks, it waits for them a
     following.asked().filter((type) => type !== "block"),
     [],
   );
-  t.ok(following.asked().length <= SECONDS / 5);
+  t.ok(following.asked().length <= following.observer.finalized.length / 100);
 });
 
 t.test("observer: a transaction never comes, it is asked for", async (t) => {
@@ -88,12 +90,20 @@ t.test("observer: a transaction never comes, it is asked for", async (t) => {
   t.ok(following.asked().length <= 2);
 });
 
-t.test("observer without a link: every block has a sealed lane, one request a second brings the openings of many", async (t) => {
+t.test("observer without a link: sealed blocks with empty ones between, a few requests a second bring the openings of many", async (t) => {
   const following = follow(3, ({ kind }) => !OPENING.has(kind));
   const behindMax = following.work();
   followed(t, following);
   const asked = following.asked();
-  t.same([...new Set(asked)], ["blocks"]);
-  t.ok(asked.length <= SECONDS + 4, `${asked.length} requests`);
-  t.ok(behindMax < 2 * 20, `never two seconds behind: ${behindMax} blocks`);
+  t.same([...new Set(asked.filter((type) => type !== "block"))], ["blocks"]);
+  t.ok(asked.length <= 3 * SECONDS, `${asked.length} requests`);
+  t.ok(behindMax < 2, `never two seconds behind: ${behindMax}`);
+});
+
+t.test("observer without a link: transactions expire too far above its height to be pooled, it does not poll for them", async (t) => {
+  const following = follow(3, ({ kind }) => !OPENING.has(kind));
+  following.work(1_020);
+  followed(t, following);
+  const asked = following.asked();
+  t.ok(asked.length <= 3 * 20 * SECONDS, `at most three requests for each: ${asked.length} in all`);
 });
