@@ -93,7 +93,7 @@ export const blobs = (given?: BlobCode): ClientExtension<"blobs", BlobsClient> =
 async function codeOf(given: BlobCode | undefined): Promise<ErasureCode> {
   if (given !== undefined && "parityOf" in given) return given;
   if (typeof given?.init?.reedSolomon !== "function")
-    throw inputError(`Install ${CODE_PACKAGE}@${CODE_VERSION}, import * as native from it, and write use(blobs(native)).`);
+    throw inputError(`Add ${CODE_PACKAGE}@${CODE_VERSION} to your project, import * as native from it, and write use(blobs(native)).`);
   await given.init.reedSolomon();
   return reedSolomonOf(given.reedSolomon);
 }

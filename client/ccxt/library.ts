@@ -66,7 +66,8 @@ export interface Library extends Readonly<Record<ErrorName, new (message: string
   readonly TICK_SIZE: number;
 }
 
-export const MISSING_LIBRARY = "sealstone/ccxt needs the package ccxt. Install it with `npm install ccxt`.";
+export const MISSING_LIBRARY =
+  "sealstone/ccxt needs the package ccxt. Install it with `npm install ccxt`, or with `sealstone install ccxt` if your program does not import it.";
 
 /** The two fields in which CCXT's structures carry a time. */
 export const timeOf = (exchange: Exchange, timeMs: number | undefined): Structure => ({

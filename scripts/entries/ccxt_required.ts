@@ -3,13 +3,18 @@
 import { createRequire } from "node:module";
 import { exchangeClassOf } from "../../client/ccxt/exchange.ts";
 import { type Library, MISSING_LIBRARY } from "../../client/ccxt/library.ts";
+import { findPeer } from "../../node/command/peers.ts";
 
 export const sealstone = exchangeClassOf(requireLibrary());
 
 function requireLibrary(): Library {
+  const require = createRequire(import.meta.url);
   try {
-    return createRequire(import.meta.url)("ccxt") as Library;
+    // The program's own copy comes first, so that its error classes are the ones that are thrown.
+    return require("ccxt") as Library;
   } catch (cause) {
-    throw new Error(MISSING_LIBRARY, { cause });
+    const file = findPeer("ccxt");
+    if (file === undefined) throw new Error(MISSING_LIBRARY, { cause });
+    return require(file) as Library;
   }
 }

@@ -19,9 +19,6 @@ export interface Codec {
   encode(message: Message): string;
 }
 
-/** As in `peerDependencies`. */
-export const LIBRARY = "jspurefix@5.11.4";
-
 interface FieldDefinition {
   readonly tag: number;
   readonly name: string;
@@ -87,7 +84,8 @@ export const findLibrary = (): string | undefined => findPeer("jspurefix");
 /** Throws CommandFailure "environment" if the library is not installed. */
 export async function loadCodec(): Promise<Codec> {
   const file = findLibrary();
-  if (file === undefined) throw new CommandFailure("environment", `sealstone fix needs jspurefix. Install it with: npm install ${LIBRARY}`);
+  if (file === undefined)
+    throw new CommandFailure("environment", "sealstone fix needs jspurefix. Install it with: sealstone install jspurefix");
   const require = createRequire(file);
   require("reflect-metadata");
   const library = require(file) as Library;

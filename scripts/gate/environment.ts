@@ -4,11 +4,15 @@
 import { homedir } from "node:os";
 import { delimiter, join } from "node:path";
 import process from "node:process";
+import { CACHE } from "../../node/command/paths.ts";
+import { PEERS_VARIABLE } from "../../node/command/peers.ts";
 import { COMPILE_CACHE } from "../../node/command/runtimes.ts";
 
 export const GATE_ENVIRONMENT: Readonly<Record<string, string>> = {
   TAP_TIMEOUT: "420",
   NO_COLOR: "1",
+  // Hides what `sealstone install` has put into the checkout.
+  [PEERS_VARIABLE]: join(CACHE, "no-peers"),
   DENO_NO_UPDATE_CHECK: "1",
   NODE_COMPILE_CACHE: COMPILE_CACHE,
 };

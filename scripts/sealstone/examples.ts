@@ -10,6 +10,7 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
     "fix --data fix-data --seed-file agent.seed --host 10.0.0.5 --password-file fix.password",
   ],
   init: ["init", "init my-application"],
+  install: ["install validity blobs", "install genesis.json plan.json", "install --check --node https://v0.example", "install pg"],
   keys: ["keys --out alice.seed"],
   module: [
     "module list",

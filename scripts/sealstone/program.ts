@@ -15,6 +15,7 @@ import { EXAMPLES } from "./examples.ts";
 import { addFaucet } from "./faucet.ts";
 import { addFix } from "./fix.ts";
 import { addInit } from "./init.ts";
+import { addInstall } from "./install.ts";
 import { addKeys } from "./keys.ts";
 import { LARGE_COMMANDS } from "./large_commands.ts";
 import { addModule } from "./module.ts";
@@ -69,6 +70,7 @@ export function createProgram(ending: Ending, options: readonly OptionTable[], m
     addModule,
     addUpgrade,
     addStore,
+    addInstall,
   ])
     add(program, ending);
   // The default for the commands of modules.

@@ -10,7 +10,7 @@ import { toHex } from "../../../types/bytes.ts";
 import { Refusal } from "../../../types/programs/wasm/binary.ts";
 import { prepare } from "../vm/prepare.ts";
 import { CARGO_BUILD, CARGO_FILE, RUST_TARGET } from "./code_file.ts";
-import { COMPILER_PACKAGE, compileProgram, findCompiler } from "./compiler.ts";
+import { compileProgram, findCompiler, INSTALL_COMPILER } from "./compiler.ts";
 
 const TEMPLATES = ["counter", "escrow", "vault", "capped-call", "keeper"];
 const SOURCE_FILE = "program.ts";
@@ -58,7 +58,7 @@ function writeProgram(directory: string, { example, rust, json }: JsonChoice & {
   });
   const next = rust
     ? [`rustup target add ${RUST_TARGET}`, CARGO_BUILD, "sealstone program deploy --from 0"]
-    : [...(findCompiler() === undefined ? [`npm install ${COMPILER_PACKAGE}`] : []), "sealstone program build"];
+    : [...(findCompiler() === undefined ? [INSTALL_COMPILER] : []), "sealstone program build"];
   const text = `Wrote ${files.slice(0, -1).join(", ")} and ${files.at(-1)} in ${resolve(directory)}.\n\nNext, in that directory:\n  ${next.join("\n  ")}`;
   printResult({ directory: resolve(directory), files, next }, { json, text, pipe: "text" });
 }

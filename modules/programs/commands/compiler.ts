@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs";
 import { basename, dirname, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { CommandFailure, systemCodeOf, usageFailure } from "../../../node/command/failure.ts";
-import { findPeer } from "../../../node/command/peers.ts";
+import { findPeer, installCommandOf } from "../../../node/command/peers.ts";
 import { decodeText } from "../../../node/config/text_file.ts";
 import { START_EXPORT } from "../../../types/programs/wasm/abi.ts";
 import { type Bytes, join, Reader, SECTION, signed, sized, vector, writeModule } from "../../../types/programs/wasm/binary.ts";
@@ -12,7 +12,7 @@ import { MEMORY_BYTES } from "../../../types/programs/wasm/limits.ts";
 import { readSections, readSegment } from "../../../types/programs/wasm/module_reader.ts";
 import { OP } from "../../../types/programs/wasm/opcodes.ts";
 
-export const COMPILER_PACKAGE = "assemblyscript@0.28.20";
+export const INSTALL_COMPILER = installCommandOf([{ name: "assemblyscript" }]);
 
 export const findCompiler = (): string | undefined => findPeer("assemblyscript/dist/asc.js");
 
@@ -37,7 +37,7 @@ const OPTIONS = [
 export async function compileProgram(file: string, readSource = readSourceFile): Promise<Uint8Array> {
   const found = findCompiler();
   if (found === undefined) {
-    throw new CommandFailure("environment", `the AssemblyScript compiler is not installed; run "npm install ${COMPILER_PACKAGE}" here`);
+    throw new CommandFailure("environment", `the AssemblyScript compiler is not installed; run "${INSTALL_COMPILER}"`);
   }
   const compiler = (await import(pathToFileURL(found).href)) as Compiler;
   let code: Uint8Array | undefined;

@@ -76,10 +76,13 @@ t.test(
   { skip: OWN_RUNTIME !== "node" && "its processes run on Node" },
   async (t) => {
     const { sealstone, path } = emptyFolder(t);
-    t.match(sealstone("program new call --example capped-call", { NODE_PATH: "" }), { status: 0, stdout: /npm install assemblyscript/ });
+    t.match(sealstone("program new call --example capped-call", { NODE_PATH: "" }), {
+      status: 0,
+      stdout: /sealstone install assemblyscript/,
+    });
     t.match(sealstone("program new call"), { status: 1, stderr: /already has program.ts and sealstone.ts/ });
     t.match(sealstone("program build call --out call/program.ts"), { status: 1, stderr: /must end in .wasm/ });
-    t.match(sealstone("program build call", { NODE_PATH: "" }), { status: 2, stderr: /run "npm install assemblyscript/ });
+    t.match(sealstone("program build call", { NODE_PATH: "" }), { status: 2, stderr: /run "sealstone install assemblyscript/ });
     t.equal(readFileSync(path("call/program.ts"), "utf8"), readGuestSource("capped_call"));
   },
 );

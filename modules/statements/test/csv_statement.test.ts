@@ -135,7 +135,7 @@ t.test("BR29: a view's name is an identifier, and a misplaced URL is not repeate
 
 const skip = (findPeer("pg") ?? findPeer("fast-xml-parser")) !== undefined && "they are installed";
 t.test("BR15: without its library a reader says what to install", { skip }, async (t) => {
-  await t.rejects(read("<Document/>"), { code: "environment", message: /npm install fast-xml-parser$/ });
+  await t.rejects(read("<Document/>"), { code: "environment", message: /sealstone install fast-xml-parser$/ });
   const database = `postgres:///none?host=${directory}`;
-  await t.rejects(readBook("pg:v", { asset: EUR, database }), { code: "environment", message: /npm install pg$/ });
+  await t.rejects(readBook("pg:v", { asset: EUR, database }), { code: "environment", message: /sealstone install pg$/ });
 });

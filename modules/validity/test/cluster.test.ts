@@ -37,7 +37,7 @@ t.test("the testnet's options choose the shape, and refuse what cannot run", asy
   t.equal(plan({}), undefined);
   t.throws(() => plan({ "kill-operator": true }), /needs --private-transfers/);
   t.throws(() => plan({ "private-transfers": "2049" }), { code: "usage" });
-  if (findLibrary() === undefined) return t.throws(() => plan({ "private-transfers": "20" }), /npm install --save-exact o1js/);
+  if (findLibrary() === undefined) return t.throws(() => plan({ "private-transfers": "20" }), /sealstone install o1js/);
   t.match(plan({ "private-transfers": "20" }), { accounts: 5, settings: { shape: "small" } });
   t.match(plan({ "private-transfers": "2048" }), { accounts: 65, settings: { shape: "full" } });
 });

@@ -263,7 +263,7 @@ t.test(
   "ZK1, ZK13: without o1js a node warns of a plan and stops before it, and the state has no verifier",
   { skip: findLibrary() !== undefined && "o1js is installed" },
   async (t) => {
-    const [warnings, install] = [[], /npm install --save-exact o1js@3\.1\.0/];
+    const [warnings, install] = [[], /sealstone install o1js/];
     const start = (modules) => node.start({ ledger: { height: 5, modules }, log: { warn: (text) => warnings.push(text) } });
     const modules = { active: [], upgrades: { pending: { height: 9, modules: [validity] } } };
     const service = start(modules);

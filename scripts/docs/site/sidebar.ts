@@ -31,7 +31,7 @@ export const CHAPTERS: readonly Chapter[] = [
     title: "Operate",
     pages: inFolder(
       "operate",
-      "network deploy node monitoring validators slashing state-sync pruning shared-checks restore builder upgrades fast-finality releases new-chain",
+      "network install deploy node monitoring validators slashing state-sync pruning shared-checks restore builder upgrades fast-finality releases new-chain",
     ),
   },
   { title: "Reference", pages: inFolder("reference", "commands configuration genesis rpc result-codes costs metrics sdk") },

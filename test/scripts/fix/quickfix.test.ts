@@ -10,9 +10,9 @@ import t from "tap";
 import { serve, setAgent } from "../../../client/index.ts";
 import { testnetSeed } from "../../../client/testnet.ts";
 import { FAST, serveVenue, until } from "../../../modules/margin/test/served_venue.ts";
-import { commandLineOf, OWN_RUNTIME, PROJECT_ROOT } from "../../../node/command/runtimes.ts";
+import { commandLineOf, OWN_RUNTIME } from "../../../node/command/runtimes.ts";
 import { blocksOf } from "../../../scripts/docs/blocks.ts";
-import { findLibrary, LIBRARY, loadCodec } from "../../../scripts/fix/codec.ts";
+import { findLibrary, loadCodec } from "../../../scripts/fix/codec.ts";
 import { frameOf } from "../../../scripts/fix/message.ts";
 import { buildInitiator, hasQuickFix, startInitiator } from "./quickfix.ts";
 
@@ -25,15 +25,8 @@ const BUY = "55=ETH/USD|54=1|40=2|59=1";
 const HEADER = "49=A|56=B|34=1|52=20260101-00:00:00";
 const ORDER = `35=D|${HEADER}|11=a|55=ETH/USD|54=1|60=20260101-00:00:00|38=0.10000000000000001|40=2`;
 
-t.test("LIBRARY: is the version that the package names and the gate installs", async (t) => {
-  const read = (path) => readFileSync(join(PROJECT_ROOT, path), "utf8");
-  const version = JSON.parse(read("package.json")).peerDependencies.jspurefix;
-  t.equal(LIBRARY, `jspurefix@${version}`);
-  t.match(read(".ci/run"), `jspurefix@${version} `);
-});
-
 t.test("loadCodec: without the library it says what to install", { skip: findLibrary() !== undefined && "it is installed" }, (t) =>
-  t.rejects(loadCodec(), { code: "environment", message: /npm install jspurefix@/ }),
+  t.rejects(loadCodec(), { code: "environment", message: /sealstone install jspurefix/ }),
 );
 
 t.test("FX9: decode keeps decimals as text, names the first violation, and survives any fields", { skip }, async (t) => {
@@ -78,7 +71,7 @@ t.test(
     await using venue = await serveVenue();
     const [owner, other] = await openMarkets(venue);
     const [command, settings] = blocksOf("docs/build/fix.md").map(({ text }) => text);
-    const args = command.split("npx sealstone ")[1].trim().split(" ");
+    const args = command.split("npx sealstone ").at(-1).trim().split(" ");
     let gateway = await startGateway(t, { folder, venue, args: [...args, "--port", "0"] });
     const { port } = gateway;
     t.match(gateway, { host: "127.0.0.1", owner: owner.account });

@@ -37,7 +37,7 @@ t.test("TN38: every module of the workload has traffic, the roots are equal, and
   const { running = [], leftOut = {} } = summary.workload ?? {};
   t.strictSame(
     running,
-    Object.keys(EXPECTED).filter((name) => !/^needs npm install/.test(leftOut[name] ?? "")),
+    Object.keys(EXPECTED).filter((name) => !/^needs sealstone install/.test(leftOut[name] ?? "")),
   );
   for (const name of running) {
     const [field = "", figure = "", checks] = EXPECTED[name] ?? [];

@@ -10,6 +10,6 @@ const USES = { pg: "a PostgreSQL view", "fast-xml-parser": "camt.053" } as const
 export function loadLibrary(name: keyof typeof USES): unknown {
   const file = findPeer(name);
   if (file === undefined)
-    throw new CommandFailure("environment", `reading ${USES[name]} needs ${name}. Install it with: npm install ${name}`);
+    throw new CommandFailure("environment", `reading ${USES[name]} needs ${name}. Install it with: sealstone install ${name}`);
   return createRequire(file)(file);
 }
