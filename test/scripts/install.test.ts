@@ -113,7 +113,7 @@ t.test("install: installs a module's peer with its native part, runs no script, 
   t.same(missingPeersOf([validity]), []);
   t.match(await install("o1js@3.1.0"), { code: 0, stderr: /^$/, json: { packages: [{ state: "present" }] } });
 
-  writeFileSync(join(homeOf(O1JS), "node_modules", "o1js", "package.json"), "{");
+  rmSync(join(homeOf(O1JS), "node_modules", "o1js", "package.json"));
   t.same(statesOf(await install("o1js")), { o1js: "installed" }, "a damaged copy is replaced");
 });
 
