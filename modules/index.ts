@@ -3,6 +3,7 @@
 
 import type { CommandsEntry } from "../node/cli/commands.ts";
 import type { NodeModuleEntry } from "../node/modules/entry.ts";
+import type { VenueModuleEntry } from "../node/venue_file/venue.ts";
 import type { SimulatorModuleEntry } from "../simulator/module_sim.ts";
 import type { TestnetModuleEntry } from "../testnet/module_testnet.ts";
 import { blobs } from "./blobs/api.ts";
@@ -31,7 +32,7 @@ import { symbols } from "./symbols/api.ts";
 import { validity, validityV1 } from "./validity/api.ts";
 import { venue } from "./venue/api.ts";
 
-export type ModuleEntry = NodeModuleEntry & CommandsEntry & SimulatorModuleEntry & TestnetModuleEntry;
+export type ModuleEntry = NodeModuleEntry & CommandsEntry & SimulatorModuleEntry & TestnetModuleEntry & VenueModuleEntry;
 
 export const MODULES: readonly ModuleEntry[] = [
   {
@@ -41,6 +42,7 @@ export const MODULES: readonly ModuleEntry[] = [
     sim: () => import("./markets/sim/index.ts"),
     testnet: () => import("./markets/sim/testnet/index.ts"),
     commands: () => import("./markets/commands/index.ts"),
+    section: () => import("./markets/commands/venue_section.ts"),
   },
   {
     api: members,
@@ -62,7 +64,8 @@ export const MODULES: readonly ModuleEntry[] = [
     node: () => import("./symbols/node.ts"),
     sim: () => import("./symbols/sim/index.ts"),
     testnet: () => import("./symbols/sim/testnet/index.ts"),
-    commands: () => import("./symbols/commands.ts"),
+    commands: () => import("./symbols/commands/index.ts"),
+    section: () => import("./symbols/commands/venue_section.ts"),
   },
   {
     api: venue,
@@ -71,6 +74,7 @@ export const MODULES: readonly ModuleEntry[] = [
     sim: () => import("./venue/sim/index.ts"),
     testnet: () => import("./venue/sim/testnet/index.ts"),
     commands: () => import("./venue/commands/index.ts"),
+    section: () => import("./venue/commands/venue_section.ts"),
   },
   {
     api: oracles,
@@ -79,6 +83,7 @@ export const MODULES: readonly ModuleEntry[] = [
     sim: () => import("./oracles/sim/index.ts"),
     testnet: () => import("./oracles/sim/testnet/index.ts"),
     commands: () => import("./oracles/commands/index.ts"),
+    section: () => import("./oracles/commands/venue_section.ts"),
   },
   {
     api: margin,
@@ -87,6 +92,7 @@ export const MODULES: readonly ModuleEntry[] = [
     node: () => import("./margin/node/index.ts"),
     testnet: () => import("./margin/sim/testnet/index.ts"),
     commands: () => import("./margin/commands/index.ts"),
+    section: () => import("./margin/commands/venue_section.ts"),
   },
   {
     api: options,
@@ -111,6 +117,7 @@ export const MODULES: readonly ModuleEntry[] = [
     sim: () => import("./guards/sim/index.ts"),
     testnet: () => import("./guards/sim/testnet/index.ts"),
     commands: () => import("./guards/commands/index.ts"),
+    section: () => import("./guards/commands/venue_section.ts"),
   },
   {
     api: rent,
@@ -128,6 +135,7 @@ export const MODULES: readonly ModuleEntry[] = [
     sim: () => import("./fees/sim/index.ts"),
     testnet: () => import("./fees/sim/testnet/index.ts"),
     commands: () => import("./fees/commands/index.ts"),
+    section: () => import("./fees/commands/venue_section.ts"),
   },
   {
     api: settlement,

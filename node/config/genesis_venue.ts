@@ -165,6 +165,12 @@ export function withSymbols(
 ): UpgradePlan {
   if (plan?.modules.some(({ id }) => id === symbols.id))
     throw new InputError(`"plan" names module ${symbols.id} already; give symbols here or there`);
+  const modules = [...(plan?.modules ?? []), plannedModuleOf(symbols, { registrar, assets: symbolListOf(assets) })];
+  return { name: plan?.name ?? symbols.name, sequence: 0, height: 0, modules: modules.sort((left, right) => left.id - right.id) };
+}
+
+/** The parameter `assets` of the symbols module. Throws InputError. */
+export function symbolListOf(assets: readonly AssetSymbol[]): string {
   for (const [skeleton, alike] of Map.groupBy(assets, ({ symbol }) => skeletonOf(symbol))) {
     const [first, second] = alike.map(({ symbol }) => symbol);
     if (second !== undefined)
@@ -175,8 +181,7 @@ export function withSymbols(
     const count = list.slice(0, SYMBOL_LIST_BYTES_MAX + 1).split(",").length - 1;
     throw new InputError(`a genesis has space for the first ${count} of these symbols; give the others later with "sealstone asset name"`);
   }
-  const modules = [...(plan?.modules ?? []), plannedModuleOf(symbols, { registrar, assets: list })];
-  return { name: plan?.name ?? symbols.name, sequence: 0, height: 0, modules: modules.sort((left, right) => left.id - right.id) };
+  return list;
 }
 
 function balanceOf(balance: VenueTemplate["balances"][number], named: readonly NamedAsset[]): GenesisBalance {

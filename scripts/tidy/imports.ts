@@ -53,7 +53,7 @@ const PACKAGE_OWNERS: readonly { readonly pattern: RegExp; readonly folders: rea
   { pattern: /^@noble\/hashes$/, folders: ["crypto", "client/dashboard"] },
   { pattern: /^lru-cache$/, folders: ["types"] },
   { pattern: /^zod$/, folders: ["node/command", "node", "simulator", "testnet"] },
-  { pattern: /^yaml$/, folders: ["simulator", "testnet"] },
+  { pattern: /^yaml$/, folders: ["node", "simulator", "testnet"] },
   { pattern: /^(sodium-native|@chainsafe\/blst|@noble\/.+)$/, folders: ["crypto"] },
   { pattern: /^@chainsafe\/ssz$/, folders: ["types", "simulator", "testnet"] },
   { pattern: /^@chainsafe\/(hashtree|as-sha256)$/, folders: ["crypto", "ledger", "client/dashboard"] },

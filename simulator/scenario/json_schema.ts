@@ -2,9 +2,8 @@
  *  checked-in copy. It describes each value by itself; only the reader compares values and checks the range of a duration with a unit. */
 
 import * as z from "zod";
+import { layOutJson } from "../../node/config/json_layout.ts";
 import { SCHEMA_WITHOUT_FILES } from "./schema.ts";
-
-const LINE_LENGTH_MAX = 200;
 
 export function scenarioJsonSchema(): string {
   const schema = z.toJSONSchema(SCHEMA_WITHOUT_FILES, {
@@ -21,7 +20,7 @@ export function scenarioJsonSchema(): string {
   // A further cluster has the keys of the top level, so it refers to them.
   const ofCluster = file.properties.clusters.items.properties;
   for (const key of Object.keys(ofCluster)) ofCluster[key] = { $ref: `#/properties/${key}` };
-  return `${layOut(file, "")}\n`;
+  return `${layOutJson(file)}\n`;
 }
 
 interface FileSchema {
@@ -34,14 +33,4 @@ function forEditors(_key: string, value: unknown): unknown {
   const { suggested, enum: all, ...rest } = value as { readonly suggested: readonly string[]; readonly enum: readonly string[] };
   const others = all.filter((name) => !suggested.includes(name));
   return others.length === 0 ? { ...rest, enum: all } : { ...rest, anyOf: [{ enum: suggested }, { pattern: `^(${others.join("|")})$` }] };
-}
-
-/** Indented JSON in which short values stay on one line. */
-function layOut(value: unknown, indent: string): string {
-  const line = JSON.stringify(value);
-  if (line.length <= LINE_LENGTH_MAX || typeof value !== "object" || value === null) return line;
-  const isList = Array.isArray(value);
-  const inner = `${indent}  `;
-  const items = Object.entries(value).map(([key, item]) => `${inner}${isList ? "" : `${JSON.stringify(key)}: `}${layOut(item, inner)}`);
-  return `${isList ? "[" : "{"}\n${items.join(",\n")}\n${indent}${isList ? "]" : "}"}`;
 }

@@ -2,18 +2,18 @@
 
 import type { Command } from "commander";
 import * as z from "zod";
-import { type AssetInfo, type MarketsClient, markets, type Receipt } from "../../client/index.ts";
-import { clientOf, sent } from "../../node/cli/client.ts";
-import type { ModuleCommands } from "../../node/cli/commands.ts";
-import { answered, nodeOption, rpcOf } from "../../node/cli/node_option.ts";
-import { fromOption, readSigner, type SignerChoice } from "../../node/cli/testnet_account.ts";
-import { HELP_GROUPS } from "../../node/command/help_groups.ts";
-import { integerOf } from "../../node/command/options.ts";
-import { formatTable, type JsonChoice, printResult } from "../../node/command/result.ts";
-import { strict } from "../../node/config/named_modules.ts";
-import { listField, type PlanForm, whole } from "../../node/config/plan_values.ts";
-import { formatSymbolList, isSymbol, parseSymbolList, SYMBOL_RULE, skeletonOf } from "../../types/assets/symbols.ts";
-import { InputError } from "../../types/assets/units.ts";
+import { type AssetInfo, type MarketsClient, markets, type Receipt } from "../../../client/index.ts";
+import { clientOf, sent } from "../../../node/cli/client.ts";
+import type { ModuleCommands } from "../../../node/cli/commands.ts";
+import { answered, nodeOption, rpcOf } from "../../../node/cli/node_option.ts";
+import { fromOption, readSigner, type SignerChoice } from "../../../node/cli/testnet_account.ts";
+import { HELP_GROUPS } from "../../../node/command/help_groups.ts";
+import { integerOf } from "../../../node/command/options.ts";
+import { formatTable, type JsonChoice, printResult } from "../../../node/command/result.ts";
+import { strict } from "../../../node/config/named_modules.ts";
+import { listField, type PlanForm, whole } from "../../../node/config/plan_values.ts";
+import { formatSymbolList, isSymbol, parseSymbolList, SYMBOL_RULE, skeletonOf } from "../../../types/assets/symbols.ts";
+import { InputError } from "../../../types/assets/units.ts";
 
 type Options = SignerChoice & JsonChoice;
 

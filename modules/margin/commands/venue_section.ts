@@ -1,0 +1,139 @@
+/** The section `perpetuals` of a venue file: the contracts, with their margin, caps and fees. */
+
+import { plannedModuleOf } from "../../../crypto/table_proof.ts";
+import * as field from "../../../node/venue_file/fields.ts";
+import { at, refuse } from "../../../node/venue_file/mistakes.ts";
+import { defineSection, type SectionScope } from "../../../node/venue_file/venue.ts";
+import { formatPercent, formatSteps, formatUnits, parseCount, parseDecimal, stepOfDecimals } from "../../../types/assets/units.ts";
+import * as bounds from "../../../types/margin/contracts.ts";
+import { meantHint } from "../../../types/near.ts";
+import { quoteNamed, section as spot, unitsIn } from "../../markets/commands/venue_section.ts";
+import { section as feedsSection } from "../../oracles/commands/venue_section.ts";
+import { margin } from "../api.ts";
+import { CAPS_MAX, LOT_VALUE_MAX } from "../limits.ts";
+
+export interface PerpetualsDetails {
+  /** In a genesis their markets' numbers follow those of the spot markets, in this order. */
+  readonly contracts: readonly Required<bounds.ListedContract>[];
+  /** Of all contracts. */
+  readonly fees: Readonly<Record<"takerPpm" | "makerPpm" | "rebatePpm", number>>;
+}
+
+const STEPS_END = 2 ** 48;
+/** By default one lot at one tick is worth 10^-5, and a lot is at least 10^-3. */
+const DEFAULT_DIGITS = { tickValue: 5, lot: 3 } as const;
+
+const contract = field.keys({
+  tick: field.decimal.optional().describe("The step of prices. It never changes. By default the last decimal of the feed."),
+  lot: field.decimal
+    .optional()
+    .describe("The step of sizes. It never changes. By default 0.001, or more for a feed with over two decimals."),
+  initialMargin: field
+    .percent(bounds.INITIAL_PPM_MIN, bounds.INITIAL_PPM_MAX)
+    .prefault(formatPercent(bounds.INITIAL_PPM_DEFAULT))
+    .describe("10% allows a leverage of 10. Positions are liquidated at half of it. It must be at least the feed's jump limit."),
+  openInterestCap: field.amount
+    .optional()
+    .describe("The most that all long positions may be worth. By default 10,000,000 in the fee asset's worth."),
+  asset: field.symbol.optional().describe("The asset of margin and profit. By default the one after the slash."),
+});
+
+const schema = field
+  .keys({
+    contracts: field
+      .named(field.PAIR, contract, bounds.CONTRACTS_MAX)
+      .prefault({})
+      .describe("The contracts, each by the name of its feed."),
+    takerFee: field
+      .percent(0, bounds.FEE_PPM_MAX)
+      .prefault(formatPercent(bounds.DEFAULT_CONTRACT_FEES.takerPpm))
+      .describe("The taker fee of all contracts."),
+    makerFee: field
+      .percent(-bounds.FEE_PPM_MAX, bounds.FEE_PPM_MAX)
+      .prefault(formatPercent(bounds.DEFAULT_CONTRACT_FEES.makerPpm))
+      .describe("The maker fee of all contracts. A negative one is a rebate."),
+  })
+  .describe("Perpetual futures on the feeds.");
+
+export const section = defineSection({
+  key: "perpetuals",
+  schema,
+  example: `# Perpetual futures, each on the feed of the same name. Traders know this one as BTC-PERP.
+perpetuals:
+  takerFee: 0.045%
+  makerFee: 0.01%
+  contracts:
+    BTC/USD:
+      tick: 0.5
+      lot: 0.001
+      # 10% allows a leverage of 10, and positions are liquidated at half of it. Keep it above the
+      # worst move of the price in two seconds.
+      initialMargin: 10%
+      # The most that all long positions may be worth. Keep it at twice what you expect.
+      openInterestCap: 10000000 USD
+`,
+  resolve(given, scope) {
+    const { takerFee, makerFee } = given;
+    if (-makerFee > takerFee) refuse(["makerFee"], "the taker fee must cover the rebate");
+    const fees = { takerPpm: takerFee, makerPpm: Math.max(0, makerFee), rebatePpm: Math.max(0, -makerFee) };
+    const capGrains = new Map<number, bigint>();
+    const contracts = given.contracts.map(([feed, terms]) =>
+      at(["contracts", feed], () => {
+        const { listed, unitGrains } = contractOf(feed, terms, scope);
+        if (4 * Math.max(takerFee, makerFee) > listed.initialPpm)
+          refuse(["initialMargin"], "must be at least four times the taker and the maker fee");
+        const grains = (capGrains.get(listed.asset) ?? 0n) + BigInt(listed.capUnits) * unitGrains;
+        if (grains > CAPS_MAX) refuse(["openInterestCap"], "the caps in this asset add up to more than the markets can count; lower them");
+        capGrains.set(listed.asset, grains);
+        return listed;
+      }),
+    );
+    const list = bounds.formatContractList(contracts);
+    if (list.length > bounds.CONTRACT_LIST_BYTES_MAX) {
+      const count = list.slice(0, bounds.CONTRACT_LIST_BYTES_MAX + 1).split(",").length - 1;
+      refuse(
+        ["contracts"],
+        `a genesis has space for the first ${count} of these contracts; open the others later with "sealstone contract open"`,
+      );
+    }
+    at(["contracts"], () => bounds.parseContractList(list));
+    const details: PerpetualsDetails = { contracts, fees };
+    return { details, parameters: plannedModuleOf(margin, { contracts: list, ...fees }).parameters };
+  },
+});
+
+function contractOf(symbol: string, given: ReturnType<typeof contract.parse>, scope: SectionScope) {
+  const { feeds } = scope.detailsOf(feedsSection);
+  const symbols = feeds.map((each) => each.symbol);
+  const { decimals, jumpPpm } =
+    feeds.find((each) => each.symbol === symbol) ??
+    refuse([], `there is no feed ${symbol}${meantHint(symbol, symbols)}; list it under "feeds.prices"`);
+  if (given.initialMargin < jumpPpm) refuse(["initialMargin"], `must be at least ${formatPercent(jumpPpm)}, the jump limit of the feed`);
+  const quote = at(["asset"], () =>
+    quoteNamed(scope.asset(given.asset ?? symbol.slice(symbol.indexOf("/") + 1)), scope.detailsOf(spot).quotes),
+  );
+  const lotDigits = Math.min(DEFAULT_DIGITS.lot, DEFAULT_DIGITS.tickValue - decimals);
+  const {
+    tick = formatUnits(1, decimals),
+    lot = lotDigits < 0 ? `${10n ** BigInt(-lotDigits)}` : formatUnits(1, lotDigits),
+    openInterestCap,
+  } = given;
+  const ticks = at(["tick"], () =>
+    parseCount(tick, stepOfDecimals(decimals), `the feed has ${decimals} decimals, and the tick`, STEPS_END),
+  );
+  const size = parseDecimal(lot, "the lot");
+  if (size.numerator === 0n || size.numerator >= STEPS_END || size.denominator > 10n ** BigInt(bounds.SIZE_DECIMALS_MAX))
+    refuse(["lot"], `must be above 0, with at most 14 significant digits and ${bounds.SIZE_DECIMALS_MAX} decimals`);
+  const { grain, unit } = quote;
+  const [worth, divisor] = [
+    BigInt(ticks) * size.numerator * grain.denominator,
+    10n ** BigInt(decimals) * size.denominator * grain.numerator,
+  ];
+  if (worth % divisor !== 0n)
+    refuse([], `tick times lot must be a multiple of ${formatSteps(1n, grain)} ${quote.symbol}; raise one of them`);
+  if (worth / divisor >= LOT_VALUE_MAX) refuse([], "tick times lot is too large; lower one of them");
+  const capUnits =
+    openInterestCap === undefined ? bounds.CAP_UNITS_DEFAULT : at(["openInterestCap"], () => unitsIn(openInterestCap, quote, 32));
+  const listed = { feed: symbol, asset: quote.asset, lot, tick, initialPpm: given.initialMargin, capUnits };
+  return { listed, unitGrains: unit.numerator / grain.numerator };
+}

@@ -1,0 +1,95 @@
+/** The section `feeds` of a venue file: the price feeds, their reporters, and the sources that these read. */
+
+import { plannedModuleOf } from "../../../crypto/table_proof.ts";
+import * as field from "../../../node/venue_file/fields.ts";
+import { at, refuse } from "../../../node/venue_file/mistakes.ts";
+import { defineSection, type VenueProgram } from "../../../node/venue_file/venue.ts";
+import { formatPercent } from "../../../types/assets/units.ts";
+import type { AccountId } from "../../../types/ids.ts";
+import * as limits from "../../../types/oracles/feeds.ts";
+import { oracles } from "../api.ts";
+import { SOURCES_MAX } from "../node/reporter/config_schema.ts";
+import { reporterFilesOf, SOURCES_FILE, sourcesSchema } from "./venue_sources.ts";
+
+export interface VenueFeed extends limits.ListedFeed {
+  /** Where a testnet's mock sources start. */
+  readonly mockPrice: string | undefined;
+}
+
+export interface FeedsDetails {
+  /** In a genesis they are numbered from 1 in this order. */
+  readonly feeds: readonly VenueFeed[];
+  /** They report all feeds. Empty without feeds. */
+  readonly reporters: readonly { readonly name: string; readonly id: AccountId }[];
+}
+
+const feed = field.keys({
+  decimals: field.whole(0, limits.FEED_DECIMALS_MAX).prefault(2).describe("The decimals of the index. They never change."),
+  jumpLimit: field
+    .percent(limits.JUMP_PPM_MIN, limits.JUMP_PPM_MAX)
+    .prefault(formatPercent(limits.JUMP_PPM_DEFAULT))
+    .describe("A larger move becomes the index only if the next two seconds confirm it."),
+  sources: sourcesSchema,
+  mockPrice: field.decimal.optional().describe("Where the price starts on a testnet. A real network ignores it."),
+});
+
+const schema = field
+  .keys({
+    prices: field.named(field.PAIR, feed, limits.FEEDS_MAX).prefault({}).describe("The feeds, each as BASE/QUOTE."),
+    reporters: field
+      .whole(limits.REPORTERS_MIN, limits.REPORTERS_MAX)
+      .prefault(limits.REPORTERS_MIN)
+      .describe("How many accounts report all feeds. Their names are reporter-1, reporter-2 and so on."),
+    reporterFunds: field.amount
+      .prefault(1_000)
+      .describe("What each reporter starts with, in the fee asset. It pays for a report every second."),
+    sourcesMin: field.whole(1, SOURCES_MAX).prefault(3).describe("A feed is reported only while so many of its sources have a price."),
+  })
+  .describe("Outside prices, and the reporters that bring them onto the chain.");
+
+export const section = defineSection({
+  key: "feeds",
+  schema,
+  example: `# Outside prices. Each reporter is a program that reads the sources and sends their median every
+# second. The median of the reporters is the index, at which perpetuals are marked.
+feeds:
+  reporters: 4 # more than two thirds of them must run
+  prices:
+    BTC/USD:
+      decimals: 2
+      jumpLimit: 5% # a larger move counts only after two more seconds confirm it
+      mockPrice: 60000 # for testnets, whose reporters read no exchange
+      # Exchanges and their pairs; three must have a price. USDT is converted at its market rate.
+      sources:
+        binance: BTC/USDT
+        okx: BTC/USDT
+        bitstamp: BTC/USD
+        coinbase: BTC/USD
+        kraken: BTC/USD
+`,
+  resolve(given, scope) {
+    const feeds = given.prices.map(([symbol, { decimals, jumpLimit, mockPrice }]) => {
+      const steps = Number(mockPrice ?? 1) * 10 ** decimals;
+      if (mockPrice !== undefined && !(steps >= 1 && steps < limits.PRICE_LIMIT))
+        refuse(["prices", symbol, "mockPrice"], `is no price of a feed with ${decimals} decimals`);
+      return { symbol, decimals, jumpPpm: jumpLimit, mockPrice };
+    });
+    const list = limits.formatFeedList(feeds);
+    if (list.length > limits.FEED_LIST_BYTES_MAX) {
+      const count = list.slice(0, limits.FEED_LIST_BYTES_MAX + 1).split(",").length - 1;
+      refuse(["prices"], `a genesis has space for the first ${count} of these feeds; open the others later with "sealstone feed set"`);
+    }
+    const funds = at(["reporterFunds"], () => field.unitsOf(given.reporterFunds, scope.feeAsset, 120));
+    const reporters = Array.from({ length: feeds.length === 0 ? 0 : given.reporters }, (_, index) => {
+      const name = `reporter-${index + 1}`;
+      return { name, id: at(["reporters"], () => scope.account(name, { name, seedFile: `${name}/account.seed`, funds })) };
+    });
+    const files = feeds.length === 0 ? {} : at(["prices"], () => reporterFilesOf(given.prices, given.sourcesMin));
+    const programs = reporters.map(
+      ({ name }): VenueProgram => ({ account: name, files, argumentsIn: (folder) => ["reporter", `${folder}/${SOURCES_FILE}`] }),
+    );
+    const details: FeedsDetails = { feeds, reporters };
+    const { parameters } = plannedModuleOf(oracles, { feeds: list, reporters: limits.encodeReporters(reporters.map(({ id }) => id)) });
+    return { details, parameters, programs };
+  },
+});

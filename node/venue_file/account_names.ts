@@ -1,0 +1,19 @@
+/** The names and ids of a venue's accounts, which are kept beside its network. The file holds no secret. */
+
+import { join } from "node:path";
+import * as z from "zod";
+import type { AccountId } from "../../types/ids.ts";
+import { hex } from "../config/genesis_file.ts";
+import { readJsonFile } from "../config/json_file.ts";
+import type { Venue } from "./venue.ts";
+
+export const ACCOUNT_NAMES_FILE = "venue-accounts.json";
+
+export const accountNamesText = ({ accounts }: Pick<Venue, "accounts">): string =>
+  `${JSON.stringify(Object.fromEntries(accounts.map(({ name, id }) => [name, id])), undefined, 2)}\n`;
+
+/** Throws CommandFailure. */
+export async function readAccountNames(directory: string): Promise<ReadonlyMap<string, AccountId>> {
+  const names = await readJsonFile(join(directory, ACCOUNT_NAMES_FILE), "the list of the venue's accounts", z.record(z.string(), hex(32)));
+  return new Map(Object.entries(names) as [string, AccountId][]);
+}

@@ -1,0 +1,144 @@
+/** Reads a venue file into a `Venue`. It makes no key and asks no node: the caller says which account has which name. */
+
+import type * as z from "zod";
+import { declarationHashOf } from "../../crypto/table_proof.ts";
+import { InputError } from "../../types/assets/units.ts";
+import type { ChainParameters } from "../../types/genesis.ts";
+import type { NamedAsset } from "../../types/markets/listing.ts";
+import { isRecord } from "../../types/modules/declaration_check.ts";
+import { meantHint } from "../../types/near.ts";
+import { SEALING_SUITES } from "../../types/sealing/sealing.ts";
+import { DEFAULT_PARAMETERS } from "../config/genesis_file.ts";
+import { symbolListOf } from "../config/genesis_venue.ts";
+import { readTextFile } from "../config/text_file.ts";
+import { readYaml } from "../config/yaml_text.ts";
+import { type AccountOf, createAccounts } from "./accounts.ts";
+import { resolveByName } from "./by_name.ts";
+import { type CORE_SHAPE, ISSUER, VALIDATORS_DEFAULT } from "./core_schema.ts";
+import { unitsOf } from "./fields.ts";
+import { fileSchemaOf, type KnownModule, knownModulesOf } from "./file_schema.ts";
+import { at, failureOf, KeyError, refuse } from "./mistakes.ts";
+import { detailsOf, type SectionScope, type Venue, type VenueAsset, type VenueModule, type VenueModuleEntry } from "./venue.ts";
+
+export interface VenueOptions {
+  readonly modules: readonly VenueModuleEntry[];
+  readonly accountOf: AccountOf;
+  /** The numbers that a running chain has given to symbols. Other assets get the numbers after them, in the order of the file. */
+  readonly assetNumbers?: ReadonlyMap<string, number>;
+}
+
+type Given = z.output<z.ZodObject<typeof CORE_SHAPE>> & { readonly modules: Readonly<Record<string, unknown>> } & Readonly<
+    Record<string, unknown>
+  >;
+
+/** Throws CommandFailure. */
+export async function readVenue(path: string, options: VenueOptions): Promise<Venue> {
+  return parseVenue(await readTextFile(path, "the venue file"), { ...options, file: path });
+}
+
+/** `file` is for messages. Throws CommandFailure "usage" with all mistakes of form, or else the first one between values. */
+export async function parseVenue(text: string, options: VenueOptions & { readonly file: string }): Promise<Venue> {
+  const { file } = options;
+  const yaml = readYaml(text, "failsafe");
+  if (!yaml.ok) throw failureOf(file, yaml.mistakes);
+  if (!isRecord(yaml.value))
+    throw failureOf(file, [{ message: 'must have keys such as "assets"; "sealstone init --venue" writes an example' }]);
+  const known = await knownModulesOf(options.modules);
+  try {
+    const parsed = fileSchemaOf(known).safeParse(withEmptyObjects(yaml.value));
+    if (parsed.success) return resolve(parsed.data as Given, known, options);
+    const mistakes = parsed.error.issues.map((issue) => {
+      const path = [...issue.path, ...(issue.code === "unrecognized_keys" ? issue.keys.slice(0, 1) : [])];
+      return { line: yaml.lineOf(path), path, message: issue.message };
+    });
+    throw failureOf(file, mistakes);
+  } catch (error) {
+    if (!(error instanceof KeyError)) throw error;
+    throw failureOf(file, [{ line: yaml.lineOf(error.path), path: error.path, message: error.message }]);
+  }
+}
+
+/** A key without a value, such as `guards:`, has all defaults. Where a number belongs it is a mistake, and never the default. */
+function withEmptyObjects(value: unknown): unknown {
+  if (value === null || value === "" || value === "~" || value === "null") return {};
+  if (Array.isArray(value)) return value.map((item, index) => at([index], () => withEmptyObjects(item)));
+  if (!isRecord(value)) return value;
+  // zod would skip it in silence.
+  if (Object.hasOwn(value, "__proto__")) refuse(["__proto__"], "unknown key");
+  return Object.fromEntries(Object.entries(value).map(([key, item]) => [key, at([key], () => withEmptyObjects(item))]));
+}
+
+function resolve(given: Given, known: readonly KnownModule[], options: VenueOptions): Venue {
+  const { name, hosts, validators = hosts.length || VALIDATORS_DEFAULT } = given;
+  if (validators < hosts.length) refuse(["validators"], `leaves some of the ${hosts.length} hosts without one`);
+  const accounts = createAccounts(given.accounts, options.accountOf);
+  let lastNumber = Math.max(0, ...(options.assetNumbers?.values() ?? []));
+  const assets = given.assets.map(([symbol, { decimals, issuer }]) => ({
+    asset: options.assetNumbers?.get(symbol) ?? ++lastNumber,
+    symbol,
+    decimals,
+    issuer: at(["assets", symbol, "issuer"], () => accounts.account(issuer, { name: ISSUER })),
+  }));
+  at(["assets"], () => symbolListOf(assets));
+  const asset = (symbol: string): VenueAsset => assetNamed(symbol, assets);
+  const first = assets[0] ?? refuse(["assets"], "needs at least the asset in which fees are paid");
+  const feeAsset = at(["chain", "feeAsset"], () => asset(given.chain.feeAsset ?? first.symbol));
+  const parameters = at(["chain"], () => chainParametersOf(given.chain, feeAsset));
+  const active = activeOf(given, known);
+  const modules: VenueModule[] = [];
+  const scope: SectionScope = {
+    parameters,
+    assets,
+    feeAsset,
+    apis: active.map(({ api }) => api),
+    asset,
+    account: accounts.account,
+    detailsOf: (section) => detailsOf({ modules }, section) ?? refuse([], `needs the section "${section.key}"`),
+  };
+  for (const module of active) {
+    const { api, section } = module;
+    const { parameters: bytes, ...result } =
+      section === undefined
+        ? at(["modules", api.name], () => resolveByName(module, Object(given.modules[api.name]), { known, earlier: modules, scope }))
+        : at([section.key], () => section.resolve(given[section.key] ?? section.schema.parse({}), scope));
+    const planned = { id: api.id, version: api.version, declaration: declarationHashOf(api), parameters: bytes };
+    modules.push({ ...result, api, key: section?.key, planned });
+  }
+  return { name, validators, hosts, parameters, assets, accounts: accounts.list(scope), modules };
+}
+
+/** VF4: the modules that the file names, and those that they need. */
+function activeOf(given: Given, known: readonly KnownModule[]): readonly KnownModule[] {
+  const names = new Set<string>();
+  for (const { api, section } of known.toReversed()) {
+    const isNamed = section === undefined ? Object.hasOwn(given.modules, api.name) : (section.isAlways ?? given[section.key] !== undefined);
+    if (isNamed || names.has(api.name)) for (const { name } of [api, ...api.needs]) names.add(name);
+  }
+  return known.filter(({ api }) => names.has(api.name));
+}
+
+function assetNamed(symbol: string, assets: readonly VenueAsset[]): VenueAsset {
+  const found = assets.find((each) => each.symbol === symbol);
+  if (found !== undefined) return found;
+  const symbols = assets.map((each) => each.symbol);
+  throw new InputError(`there is no asset ${JSON.stringify(symbol)}${meantHint(symbol, symbols)}; list it under "assets"`);
+}
+
+function chainParametersOf(chain: Given["chain"], feeAsset: NamedAsset): ChainParameters {
+  const units = (key: "transactionFee" | "gasFee" | "accountDeposit" | "assetDeposit", bits: number): bigint =>
+    at([key], () => unitsOf(chain[key], feeAsset, bits));
+  if (chain.feeBurn % PERCENT_PPM !== 0) refuse(["feeBurn"], "must be a whole percentage");
+  return {
+    ...DEFAULT_PARAMETERS,
+    heartbeatMs: chain.heartbeat,
+    feeAsset: feeAsset.asset,
+    feePerTransaction: Number(units("transactionFee", 32)),
+    feePerOperation: Number(units("gasFee", 32)),
+    sealingSuite: chain.sealing ? SEALING_SUITES.tdh2Ristretto255 : SEALING_SUITES.none,
+    accountDeposit: units("accountDeposit", 64),
+    assetDeposit: units("assetDeposit", 64),
+    feeBurnPercent: chain.feeBurn / PERCENT_PPM,
+  };
+}
+
+const PERCENT_PPM = 10_000;

@@ -1,0 +1,112 @@
+/** A venue as its file describes it, with every default filled in and every name resolved, and what a module adds to that. */
+
+import type * as z from "zod";
+import type { ChainParameters, Genesis } from "../../types/genesis.ts";
+import type { AccountId } from "../../types/ids.ts";
+import type { NamedAsset } from "../../types/markets/listing.ts";
+import type { ModuleApi } from "../../types/modules/declaration.ts";
+import type { PlannedModule } from "../../types/modules/upgrade_plan.ts";
+import type { ModuleCommands } from "../cli/commands.ts";
+import type { PlannableEntry } from "../config/named_modules.ts";
+
+export interface Venue {
+  readonly name: string;
+  readonly validators: number;
+  /** Empty if the file names none. */
+  readonly hosts: readonly string[];
+  readonly parameters: ChainParameters;
+  readonly assets: readonly VenueAsset[];
+  readonly accounts: readonly VenueAccount[];
+  /** Those that the file names or that these need, in their latest versions and in the order of the module list. */
+  readonly modules: readonly VenueModule[];
+}
+
+export interface VenueAsset extends NamedAsset {
+  readonly issuer: AccountId;
+}
+
+export interface VenueAccount {
+  readonly name: string;
+  readonly id: AccountId;
+  /** Where its key belongs, relative to the network's directory. */
+  readonly seedFile: string;
+  /** In smallest units. */
+  readonly balances: readonly { readonly asset: number; readonly amount: bigint }[];
+}
+
+export interface VenueModule extends Omit<SectionResult, "parameters"> {
+  readonly api: ModuleApi;
+  /** Of its section. Undefined for a module that stands under `modules`. */
+  readonly key: string | undefined;
+  /** Its entry in a plan. */
+  readonly planned: PlannedModule;
+}
+
+/** The export `section` of a module: the module's own top-level key in the file. */
+export interface VenueSection<Given = unknown, Details = unknown> {
+  readonly key: string;
+  /** It must accept `{}`, which stands for a section that is left out. */
+  readonly schema: z.ZodType<Given>;
+  /** Every venue has the module, with or without its key. */
+  readonly isAlways?: true;
+  /** Its part of the file that `sealstone init --venue` writes, with comments. */
+  readonly example: string;
+  /** Throws InputError. `at` and `refuse` of mistakes.ts name the key below the section that is to blame. */
+  resolve(given: Given, scope: SectionScope): SectionResult<Details>;
+}
+
+export interface SectionResult<Details = unknown> {
+  /** What later sections, the testnet and a comparison with a chain need to know. */
+  readonly details: Details;
+  /** Encoded as in a plan. */
+  readonly parameters: Uint8Array;
+  /** What the module has in a genesis beside its plan. */
+  readonly genesis?: Pick<Genesis, "markets" | "listings">;
+  readonly programs?: readonly VenueProgram[];
+}
+
+/** A command of `sealstone` that runs beside the chain, from a folder that has the name of its account. */
+export interface VenueProgram {
+  readonly account: string;
+  /** By their names in the folder. `copyOf` is a path relative to the venue file. */
+  readonly files: Readonly<Record<string, { readonly text: string } | { readonly copyOf: string }>>;
+  /** Those before `--seed-file` and `--node`. */
+  argumentsIn(folder: string): readonly string[];
+}
+
+/** An account that a section brings along, so that it needs no entry under `accounts`. */
+export interface ImpliedAccount {
+  readonly name: string;
+  readonly seedFile?: string;
+  /** In the fee asset, unless `accounts` lists its balances. */
+  readonly funds?: bigint;
+}
+
+/** The methods throw InputError. */
+export interface SectionScope {
+  readonly parameters: ChainParameters;
+  readonly assets: readonly VenueAsset[];
+  readonly feeAsset: VenueAsset;
+  /** Those of all modules of the venue. */
+  readonly apis: readonly ModuleApi[];
+  asset(symbol: string): VenueAsset;
+  account(name: string, implied?: ImpliedAccount): AccountId;
+  /** Of a section that stands earlier in the module list, and whose module this one needs. */
+  detailsOf<Details>(section: Pick<VenueSection<never, Details>, "key" | "resolve">): Details;
+}
+
+/** What reading a venue file needs of one entry of the module list. */
+export interface VenueModuleEntry extends PlannableEntry<ModuleCommands> {
+  readonly section?: () => Promise<{ readonly section: VenueSection }>;
+}
+
+/** Infers the section's types from its schema and from what `resolve` returns. */
+export const defineSection = <Given, Details>(section: VenueSection<Given, Details>): VenueSection<Given, Details> => section;
+
+/** Undefined if the venue lacks the section's module. */
+export function detailsOf<Details>(
+  { modules }: Pick<Venue, "modules">,
+  { key }: Pick<VenueSection<never, Details>, "key" | "resolve">,
+): Details | undefined {
+  return modules.find((module) => module.key === key)?.details as Details | undefined;
+}
