@@ -4,7 +4,7 @@ import "./codecs.ts";
 
 import { parseUnits } from "../types/assets/units.ts";
 import { fees } from "../types/fees/fees.ts";
-import { gasOfOperations, weightsOf } from "../types/fees/gas.ts";
+import { gasOfOperations, type Weights, weightsOf } from "../types/fees/gas.ts";
 import { costAt, fixedPrices, type PerDimension, PRICE_MULTIPLE_MAX, perDimension } from "../types/fees/prices.ts";
 import type { FeeQuote } from "../types/fees/routes.ts";
 import type { Genesis } from "../types/genesis.ts";
@@ -84,13 +84,19 @@ function hiddenWeightsOf({ weights, work }: FeeQuote): FeeQuote["weights"] {
   return work === undefined ? weights : weights.filter(({ kind }) => PADDED_KINDS.includes(kind));
 }
 
+/** One quote serves many orders, and its tables take longer to build than the rest of an order. */
+const tablesByWeights = new WeakMap<object, Pick<FeeQuote, "furtherWeights"> & { readonly all: Weights }>();
+
 /** FE13: the gas of operations under a node's weights. */
 export function gasOf(
   operations: readonly Operation[],
-  { weights, furtherWeights = [] }: Pick<FeeQuote, "weights" | "furtherWeights">,
+  { weights, furtherWeights }: Pick<FeeQuote, "weights" | "furtherWeights">,
   { transactionKind }: Pick<OfferRequest, "transactionKind"> = {},
 ): number {
-  const all = weightsOf([...weights, ...furtherWeights], { hasGasSlots: true });
+  const kept = tablesByWeights.get(weights);
+  const isKept = kept !== undefined && kept.furtherWeights === furtherWeights;
+  const all = isKept ? kept.all : weightsOf([...weights, ...(furtherWeights ?? [])], { hasGasSlots: true });
+  if (!isKept) tablesByWeights.set(weights, { furtherWeights, all });
   return transactionKind === undefined ? gasOfOperations(operations, all) : (all.transactions[transactionKind] as number);
 }
 

@@ -37,17 +37,18 @@ const takenOf = (account: AccountId): TakenNonces => takenBy.get(account) ?? cre
 export function handOutNonces(account: AccountId, { base, used }: NonceWindow, count: number): NonceWindow {
   const nowMs = performance.now();
   const taken = takenOf(account);
-  const inOrder = (): (readonly [number, Taken])[] => [...taken.rkeys()].map((nonce) => [nonce, taken.peek(nonce) as Taken]);
-  for (const [nonce, { untilMs }] of inOrder()) if (untilMs <= nowMs) taken.delete(nonce);
   const first = (used.at(-1) ?? base - 1) + 1;
-  const nextAfter = (nonces: Iterable<readonly [number, Taken]>): number => {
-    let next = first;
-    for (const [nonce] of nonces) if (nonce >= next && nonce < first + AHEAD_MAX) next = nonce + 1;
-    return next;
-  };
-  let next = nextAfter(inOrder());
+  const expired: number[] = [];
+  let [next, nextAfterSigned] = [first, first];
+  taken.forEach(({ untilMs, isSigned }, nonce) => {
+    if (untilMs <= nowMs) expired.push(nonce);
+    if (untilMs <= nowMs || nonce >= first + AHEAD_MAX) return;
+    next = Math.max(next, nonce + 1);
+    if (isSigned) nextAfterSigned = Math.max(nextAfterSigned, nonce + 1);
+  });
+  for (const nonce of expired) taken.delete(nonce);
   // A program that polls balances reserves nonces without using them, so only signed ones count here.
-  if (next + count > first + AHEAD_MAX) next = nextAfter(inOrder().filter(([, { isSigned }]) => isSigned));
+  if (next + count > first + AHEAD_MAX) next = nextAfterSigned;
   if (next + count > first + AHEAD_MAX) next = first;
   for (let nonce = next; nonce < next + count; nonce++) taken.set(nonce, { untilMs: nowMs + HANDED_MS, isSigned: false });
   takenBy.set(account, taken);

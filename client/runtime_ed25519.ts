@@ -3,6 +3,7 @@
 
 import { signEd25519 } from "../crypto/ed25519_noble.ts";
 import { bytesEqual, concatBytes, fromHex } from "../types/bytes.ts";
+import { inBackground, loadPackage } from "./runtime_packages.ts";
 
 type Sign = (message: Uint8Array) => Uint8Array;
 type SignLater = (message: Uint8Array<ArrayBuffer>) => Uint8Array | Promise<ArrayBuffer>;
@@ -12,6 +13,17 @@ interface NodeCrypto {
   createPrivateKey(key: { readonly key: Uint8Array; readonly format: "der"; readonly type: "pkcs8" }): object;
   sign(algorithm: null, message: Uint8Array, key: object): Uint8Array;
 }
+
+/** The part of `sodium-native` that is used. */
+interface Sodium {
+  crypto_sign_seed_keypair(publicKey: Uint8Array, secretKey: Uint8Array, seed: Uint8Array): void;
+  crypto_sign_detached(signature: Uint8Array, message: Uint8Array, secretKey: Uint8Array): void;
+}
+
+/** libsodium signs in half the time of `node:crypto`. Loading it pays only for a key that has signed this often. */
+export const BUSY_SIGNATURES = 256;
+
+const sodium = /* @__PURE__ */ inBackground(async () => (await loadPackage<{ readonly default: Sodium }>("sodium-native")).default);
 
 /** RFC 8410: what precedes the seed in a private key. */
 const PKCS8_PREFIX = "302e020100300506032b657004220420";
@@ -36,7 +48,15 @@ export function signerOfSeed(seed: Uint8Array): Sign {
     sign = nativeSignerOf(native, seed, { message, expected }) ?? portable;
     return expected;
   };
-  return (message) => sign(message);
+  let countToBusy = BUSY_SIGNATURES;
+  return (message) => {
+    const signature = sign(message);
+    const loaded = --countToBusy <= 0 ? sodium() : undefined;
+    if (loaded === undefined) return signature;
+    countToBusy = Number.POSITIVE_INFINITY;
+    sign = sodiumSignerOf(loaded, seed, { message, expected: signature }) ?? sign;
+    return signature;
+  };
 }
 
 interface Probe {
@@ -51,6 +71,23 @@ function nativeSignerOf(native: NodeCrypto, seed: Uint8Array, { message, expecte
     return bytesEqual(sign(message), expected) ? sign : undefined;
   } catch {
     // Some runtimes have the module without Ed25519.
+    return undefined;
+  }
+}
+
+function sodiumSignerOf(library: Sodium, seed: Uint8Array, { message, expected }: Probe): Sign | undefined {
+  // Arrays this small live on the heap, and would be moved off it for each call.
+  const [secretKey, signature] = [new Uint8Array(new ArrayBuffer(64)), new Uint8Array(new ArrayBuffer(64))];
+  const sign: Sign = (each) => {
+    // On Deno, the binding cannot read shared memory.
+    library.crypto_sign_detached(signature, each.buffer instanceof ArrayBuffer ? each : each.slice(), secretKey);
+    return signature.slice();
+  };
+  try {
+    library.crypto_sign_seed_keypair(new Uint8Array(32), secretKey, new Uint8Array(seed));
+    return bytesEqual(sign(message), expected) ? sign : undefined;
+  } catch {
+    // The key goes on with the signer that it has.
     return undefined;
   }
 }

@@ -14,6 +14,7 @@ import {
   setAgent,
   submitAndFollow,
 } from "../../client/index.ts";
+import { BUSY_SIGNATURES } from "../../client/runtime_ed25519.ts";
 import { signatureOf } from "../../client/signer.ts";
 import { signEd25519 } from "../../crypto/ed25519_noble.ts";
 import { chainIdOf, validatorSetContext } from "../../crypto/hashes.ts";
@@ -144,6 +145,24 @@ t.test("CL25: createTrader: the next order asks nothing before it is submitted, 
 t.test("CL27: accountFromSeed: the runtime gives the signatures of @noble/curves", async (t) => {
   for (const message of [new Uint8Array(0), new Uint8Array(300).fill(9)])
     t.strictSame(account.sign(message), signEd25519(new Uint8Array(32).fill(3), message));
+});
+
+t.test("CL27: a busy key moves to libsodium, and its signatures stay the same", async (t) => {
+  const { default: sodium } = await import("sodium-native");
+  const { crypto_sign_detached: signDetached } = sodium;
+  const spy = t.captureFn(signDetached);
+  t.intercept(sodium, "crypto_sign_detached", { value: spy });
+  const [seed, message] = [new Uint8Array(32).fill(5), new Uint8Array(200).fill(1)];
+  const busy = accountFromSeed(seed);
+  for (let count = 1; count < BUSY_SIGNATURES; count++) busy.sign(message);
+  t.equal(spy.calls.length, 0);
+  for (; spy.calls.length === 0; await setTimeout(5)) busy.sign(message);
+  const messages = [new Uint8Array(0), message, new Uint8Array(new SharedArrayBuffer(9)).fill(2)];
+  t.strictSame(
+    messages.map((each) => busy.sign(each)),
+    messages.map((each) => signEd25519(seed, each.slice())),
+  );
+  t.equal(spy.calls.length, 1 + messages.length);
 });
 
 t.test("CL27: without node:crypto a key signs with WebCrypto, unless that gives other signatures", async (t) => {
