@@ -68,7 +68,7 @@ export interface Ledger extends Application {
   /** The declared modules and upgrade plans, after the last executed block. */
   readonly modules: ModulesReader;
   /** UP12: what would become of the plan on the present state, which stays as it is. */
-  tryPlan(plan: UpgradePlan): PlanTrial;
+  tryPlan(plan: UpgradePlan, stateMibMax: number): PlanTrial;
 }
 
 export function createLedger(options: LedgerOptions): Ledger {
@@ -145,7 +145,7 @@ export function createLedgerWithLimits(options: LedgerOptions, limits: LedgerLim
     snapshot: () => takeSnapshot(state, root),
     planOf: (manifest, wanted) => planOfManifest(manifest, wanted, stateOptions),
     restore,
-    tryPlan: (plan) => tryPlan(plan, takeSnapshot(state, root), stateOptions),
+    tryPlan: (plan, stateMibMax) => tryPlan(plan, { snapshot: takeSnapshot(state, root), options: stateOptions, stateMibMax }),
     service: (name) => executor.dispatch.service(name),
     modules: createModulesReader(() => ({ state, runtime: executor.runtime, upgrades: executor.upgrades, meter: executor.terms.meter })),
   };

@@ -18,6 +18,7 @@ import { remoteAccessOf } from "../modules/remote_access.ts";
 import type { ModuleRuntime } from "../modules/runtime.ts";
 import { releaseReplaced } from "../modules/table_deposits.ts";
 import { watchAccessOf } from "../modules/watch_access.ts";
+import { DROP_REPORTER, dropMessageOf, MODULE_FAILED } from "./drop_reason.ts";
 import { findKnown } from "./known_modules.ts";
 import { canFollow } from "./plan_acceptance.ts";
 import { findStepError } from "./revision_step.ts";
@@ -57,10 +58,7 @@ export function applyPlan(plan: UpgradePlan, parts: ActivationParts): boolean {
     undo.rollBack();
     forgetEarly();
     dispatch.start(state.modules, namesOf(early));
-    runtime.frame.report(
-      { module: "kernel", name: "activate" },
-      `the upgrade plan "${plan.name}" was dropped: ${error ?? "a module failed to start"}`,
-    );
+    runtime.frame.report(DROP_REPORTER, dropMessageOf(plan.name, error ?? MODULE_FAILED));
     return false;
   }
   undo.close();

@@ -10,16 +10,23 @@ import { missingModulesOf } from "./known_modules.ts";
 
 export type PlanTrial = { readonly type: "applied" } | { readonly type: "dropped" | "untried"; readonly reason: string };
 
-/** The copy is made on the thread that runs consensus, and takes about a second at this size. */
-const STATE_MIB_MAX = 64;
+interface TrialSource {
+  readonly snapshot: StateSnapshot;
+  readonly options: StateOptions;
+  /** The copy is made on the caller's thread, and takes about a second for 64 MiB. */
+  readonly stateMibMax: number;
+}
 
-export function tryPlan(plan: UpgradePlan, snapshot: StateSnapshot, options: StateOptions): PlanTrial {
+export function tryPlan(plan: UpgradePlan, { snapshot, options, stateMibMax }: TrialSource): PlanTrial {
   if (missingModulesOf(options.modules, plan) !== undefined) return { type: "untried", reason: "the node lacks one of its modules" };
-  if (snapshot.chunks.reduce((sum, { length }) => sum + length, 0) > STATE_MIB_MAX * 2 ** 20)
-    return { type: "untried", reason: `the state has more than ${STATE_MIB_MAX} MiB` };
+  if (snapshot.chunks.reduce((sum, { length }) => sum + length, 0) > stateMibMax * 2 ** 20)
+    return { type: "untried", reason: `the state has more than ${stateMibMax} MiB; a full node copies more than a validator` };
   const copy = restoreState(snapshot, { ...options, shardThreads: undefined, proofVerifiers: undefined });
   assert(copy !== undefined, "a ledger restores its own snapshot");
-  const reason = new BlockExecutor(copy, options.genesis.parameters).upgrades.tryOnCopy(plan);
-  copy.partitions?.close();
-  return reason === undefined ? { type: "applied" } : { type: "dropped", reason };
+  try {
+    const reason = new BlockExecutor(copy, options.genesis.parameters).upgrades.tryOnCopy(plan);
+    return reason === undefined ? { type: "applied" } : { type: "dropped", reason };
+  } finally {
+    copy.partitions?.close();
+  }
 }

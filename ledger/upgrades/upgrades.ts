@@ -10,6 +10,7 @@ import type { SignedPlan, UpgradePlan } from "../../types/modules/upgrade_plan.t
 import type { LedgerState } from "../ledger_state.ts";
 import type { ModuleRuntime } from "../modules/runtime.ts";
 import { type ActivationParts, applyPlan, startModules } from "./activation.ts";
+import { dropReasonOf, MODULE_FAILED } from "./drop_reason.ts";
 import { missingModulesOf } from "./known_modules.ts";
 import { type PlanTerms, validatePlan } from "./plan_acceptance.ts";
 import { NO_UPGRADES } from "./upgrade_record.ts";
@@ -82,8 +83,7 @@ export class Upgrades {
   tryOnCopy(plan: UpgradePlan): string | undefined {
     this.#runtime.beginBlock({ height: plan.height, timeMs: this.#state.meta.timeMs });
     if (applyPlan(plan, this.#parts)) return undefined;
-    const [first] = this.#runtime.frame.takeFailures();
-    return `${first?.module ?? "kernel"}: ${first?.message.split("\n")[0]?.replace(/^\w*Error: /, "") ?? ""}`;
+    return dropReasonOf(this.#runtime.frame.takeFailures()) ?? MODULE_FAILED;
   }
 
   /** UP8. Throws MissingModulesError, and GenesisPlanError for a plan that cannot be applied. */

@@ -50,3 +50,25 @@ export function findNamed<T extends { readonly symbol: string }>(list: readonly 
   const advice = known.length === 0 ? "write its number, or pass --node" : `known are ${known.slice(0, 12).join(", ")}`;
   throw new InputError(`no ${kind} ${JSON.stringify(text.slice(0, 64))} is known${meantHint(wanted, known)}; ${advice}`);
 }
+
+/** The first symbol to which `own` gives another meaning than the chain. It may name what the chain does not have yet. */
+export function findNameConflict(own: PlanNames, chain: PlanNames): string | undefined {
+  if (own.feeAsset !== undefined && own.feeAsset !== chain.feeAsset) return "the fee asset";
+  type Entry = { readonly symbol: string } & Readonly<Record<string, unknown>>;
+  const lists: readonly (readonly [string, readonly Entry[], readonly Entry[]])[] = [
+    ["asset", own.assets, chain.assets],
+    ["market", own.markets, chain.markets],
+    ["feed", own.feeds ?? [], chain.feeds ?? []],
+  ];
+  for (const [kind, entries, present] of lists) {
+    for (const entry of entries) {
+      const other = present.find((each) => each.symbol === entry.symbol.toUpperCase());
+      const isSame =
+        other === undefined
+          ? !present.some((each) => each[kind] === entry[kind])
+          : other[kind] === entry[kind] && (entry.decimals ?? other.decimals) === other.decimals;
+      if (!isSame) return `the ${kind} ${JSON.stringify(entry.symbol)}`;
+    }
+  }
+  return undefined;
+}

@@ -1,46 +1,31 @@
 /** `sealstone upgrade plan|sign|submit|show`: validators sign a plan with their key files, and anybody submits it (docs/operate/upgrades.md). */
 
-import { writeFileSync } from "node:fs";
 import type { Command } from "commander";
-import { createRouteCaller } from "../../client/route_caller.ts";
-import { ed25519PublicKeyOf, signEd25519 } from "../../crypto/ed25519_sodium.ts";
-import { chainIdOf, sha256 } from "../../crypto/hashes.ts";
 import { withAllVersions } from "../../ledger/upgrades/known_modules.ts";
 import { MODULES } from "../../modules/index.ts";
 import { clientOf, executed, printable } from "../../node/cli/client.ts";
 import type { Ending, ModuleCommands } from "../../node/cli/commands.ts";
-import { answered, baseUrlOf, type NodeChoice, nodeOption, REQUEST_DEADLINE_MS } from "../../node/cli/node_option.ts";
+import { type NodeChoice, nodeOption } from "../../node/cli/node_option.ts";
 import { warn } from "../../node/cli/outcome.ts";
 import { fromOption, readSigner } from "../../node/cli/testnet_account.ts";
-import { CommandFailure, EXIT_CODES, messageOf, systemCodeOf, usageFailure } from "../../node/command/failure.ts";
+import { EXIT_CODES, usageFailure } from "../../node/command/failure.ts";
 import { HELP_GROUPS } from "../../node/command/help_groups.ts";
 import { integerOf } from "../../node/command/options.ts";
 import { type JsonChoice, printResult } from "../../node/command/result.ts";
-import { PASSPHRASE_ENV, readConfig } from "../../node/config/config.ts";
-import { readGenesis } from "../../node/config/genesis_file.ts";
-import { readKeyFile } from "../../node/config/key_store.ts";
 import { type PlannableModule, plannableOf } from "../../node/config/named_modules.ts";
-import { readPassphrase } from "../../node/config/passphrase.ts";
 import { withApplication } from "../../node/modules/application_file.ts";
-import { describePlan } from "../../node/rpc/modules/upgrades.ts";
-import { toHex } from "../../types/bytes.ts";
-import { planOperations, planSigningBytes, type SignedPlan, signedPlanCodec } from "../../types/modules/upgrade_plan.ts";
-import { type ModulesResponse, planCheckRoute } from "../../types/rpc/module_routes.ts";
+import { planOperations, type SignedPlan } from "../../types/modules/upgrade_plan.ts";
+import type { ModulesResponse } from "../../types/rpc/module_routes.ts";
 import { isQuorum } from "../../types/votes/validator_set.ts";
 import { fetchModules } from "./module.ts";
-import { draftPlan } from "./upgrade_draft.ts";
-import { isSamePlan, type PlanFile, readPlanFile, signatureFileText } from "./upgrade_files.ts";
-import { planText, upgradesText } from "./upgrade_text.ts";
+import { checkPlan, fetchPlanNames } from "./upgrade_check.ts";
+import { adviceOf, draftPlan } from "./upgrade_draft.ts";
+import { describeFile, isSamePlan, type PlanFile, planFileText, readPlanFile, requireTrueNames, writeNewFile } from "./upgrade_files.ts";
+import { type SignOptions, signPlan } from "./upgrade_sign.ts";
+import { adviceText, planText, trialText, upgradesText } from "./upgrade_text.ts";
 
 interface PlanOptions extends JsonChoice {
   readonly application?: string;
-}
-
-interface SignOptions extends PlanOptions {
-  readonly out: string;
-  readonly config?: string;
-  readonly keyFile?: string;
-  readonly passphraseFile?: string;
 }
 
 interface SubmitOptions extends NodeChoice, PlanOptions {
@@ -67,14 +52,19 @@ export function addUpgrade(program: Command, ending: Ending): void {
     .action(writePlan);
   upgrade
     .command("sign")
-    .description("sign a plan with a validator's key; needs no node")
+    .description("check a plan and sign it with a validator's key; needs no node")
     .argument("<plan>", "a JSON file with chainId, name, sequence, height and modules")
     .requiredOption("--out <file>", "the new signature file")
     .option("--config <file>", "the validator's configuration, which names its key file and its genesis")
     .option("--key-file <file>", "the validator's key file, in place of --config")
     .option("--passphrase-file <file>", "a file with the key file's passphrase (default: the environment variable that the validator uses)")
+    .option(
+      "--node <url>",
+      "try the plan on this node, and sign only one that it would activate (default: ask the node of --config, and only warn)",
+    )
+    .option("--force", "sign a plan that the present state would drop, because the state will change before its height")
     .option(...APPLICATION)
-    .action(sign);
+    .action(async (path: string, options: SignOptions & PlanOptions) => signPlan(path, options, await plannableModules(options)));
   upgrade
     .command("submit")
     .description("submit a plan with the signatures of a quorum, and wait until the chain has accepted it")
@@ -102,12 +92,12 @@ async function writePlan(names: readonly string[], options: NodeChoice & PlanOpt
   const height = options.height.startsWith("+") ? list.height + given : given;
   if (height <= list.height) throw usageFailure(`the chain is at height ${list.height} already; choose a later --height`);
   const plan = await draftPlan({ names, height, modules, list, choice: options });
-  writeNewFile(options.out, `${JSON.stringify(plan, undefined, 2)}\n`);
-  const open = plan.modules.flatMap(({ name, parameters }) =>
-    Object.entries(parameters as object).flatMap(([field, value]) => (value === null ? `${name}.${field}` : [])),
-  );
+  const { toFillIn, examples, notes } = adviceOf(plan.modules, { modules, list });
+  // Validators of an earlier release can sign a plan without "names".
+  const file = Object.keys(examples).length === 0 ? plan : { ...plan, names: await fetchPlanNames(options, list) };
+  writeNewFile(options.out, planFileText(file));
   const versions = plan.modules.map(({ name, version }) => `${name} (version ${version})`).join(", ");
-  const next = open.length === 0 ? "" : `Fill in ${open.join(", ")}. `;
+  const next = adviceText({ toFillIn, examples, notes });
   // MK61: the plan file has no levels, since validators sign what it has.
   const levels = plan.modules.map(({ name, version }) => {
     const known = withAllVersions(modules).find(({ api }) => api.name === name && api.version === version);
@@ -117,41 +107,10 @@ async function writePlan(names: readonly string[], options: NodeChoice & PlanOpt
   const caution = levels.some(([, level]) => level === "experimental") ? " Do not put money behind an experimental module." : "";
   const maturity = declared === "" ? "" : `Maturity: ${declared}.${caution}\n`;
   const text = `Wrote ${options.out}: ${versions} from height ${height}.\n${maturity}${next}Each validator signs it with: sealstone upgrade sign`;
-  printResult({ ...plan, planFile: options.out, toFillIn: open, maturity: Object.fromEntries(levels) }, { json: options.json, text });
-}
-
-async function sign(path: string, options: SignOptions): Promise<void> {
-  const config = options.config === undefined ? undefined : await readConfig(options.config, warn);
-  const keyFile = options.keyFile ?? config?.keyFile;
-  if (keyFile === undefined)
-    throw usageFailure("whose key? Name the validator's configuration with --config, or its key file with --key-file");
-  const modules = await plannableModules(options);
-  const file = await readPlanFile(path, modules);
-  // Signing a signature file would vouch for bytes that the operator has not read.
-  if (file.signature !== undefined) throw usageFailure(`${path} is a signature; sign the plan file itself`);
-  const ownChain = config && chainIdOf(await readGenesis(config.genesis, warn));
-  if (ownChain !== undefined && ownChain !== file.chainId)
-    throw usageFailure(`${path} is a plan for chain ${file.chainId}, and this validator runs chain ${ownChain}`);
-  const { ed25519Seed } = await readKeyFile(
-    keyFile,
-    await readPassphrase(config?.passphraseEnv ?? PASSPHRASE_ENV, options.passphraseFile),
-    warn,
+  printResult(
+    { ...plan, planFile: options.out, toFillIn, examples, notes, maturity: Object.fromEntries(levels) },
+    { json: options.json, text },
   );
-  const publicKey = toHex(ed25519PublicKeyOf(ed25519Seed));
-  const signature = signEd25519(ed25519Seed, planSigningBytes(file.chainId, file.plan));
-  writeNewFile(options.out, signatureFileText(file, { publicKey, signature }));
-  const plan = describe(file, modules);
-  const text = `${planText(plan)}\n\nWrote the signature to ${options.out}. All validators must see the same plan hash.`;
-  printResult({ chainId: file.chainId, ...plan, publicKey, signatureFile: options.out }, { json: options.json, text });
-}
-
-function writeNewFile(path: string, text: string): void {
-  try {
-    writeFileSync(path, text, { flag: "wx" });
-  } catch (error) {
-    if (systemCodeOf(error) === "EEXIST") throw usageFailure(`${path} exists and is not replaced; choose another file for --out`);
-    throw new CommandFailure("environment", `${path} cannot be written: ${messageOf(error)}`);
-  }
 }
 
 async function show(files: readonly string[], options: NodeChoice & PlanOptions): Promise<void> {
@@ -178,7 +137,7 @@ async function submit(files: readonly string[], options: SubmitOptions): Promise
     const advice = "Correct the plan and sign again, or pass --force if the state will change before its height.";
     throw usageFailure(printable(`not submitted: planWouldBeDropped: ${trial.reason}\n${advice}`));
   }
-  if (trial?.type === "untried") warn(printable(`the node has not tried the plan's parameters: ${trial.reason}`));
+  if (trial?.type === "untried") warn(printable(trialText(trial)));
   const client = clientOf({ node: options.node }, account);
   // The slots are one operation already, so nothing is to be linked.
   const { receipt, error } = await executed(client.send(planOperations(signed), { atomic: false, sealed: false, prove: false }));
@@ -203,17 +162,12 @@ async function whyRefused(
   return checked === undefined || checked.result === "ok" ? { result: reason, advice } : checked;
 }
 
-async function checkPlan(signed: SignedPlan, choice: NodeChoice) {
-  const call = createRouteCaller({ baseUrl: baseUrlOf(choice.node), deadlineMs: REQUEST_DEADLINE_MS });
-  const body = { contentType: "application/octet-stream", bytes: signedPlanCodec.encode(signed) };
-  return answered(await call(planCheckRoute, {}, { body }), choice);
-}
-
 /** The one plan that all files are about, with the signatures of current validators, and what the node would say to it. */
 async function readProposal(paths: readonly string[], list: ModulesResponse, options: NodeChoice & PlanOptions) {
   const modules = await plannableModules(options);
+  const names = await fetchPlanNames(options, list);
   const files: PlanFile[] = [];
-  for (const path of paths) files.push(await readPlanFile(path, modules));
+  for (const path of paths) files.push(await readPlanFile(path, modules, names));
   const first = files.find(({ signature }) => signature === undefined) ?? (files[0] as PlanFile);
   const other = files.find((file) => !isSamePlan(file, first));
   if (other !== undefined)
@@ -222,6 +176,7 @@ async function readProposal(paths: readonly string[], list: ModulesResponse, opt
     );
   if (first.chainId !== list.chainId)
     throw usageFailure(`${first.path} is for chain ${first.chainId}, and the node runs chain ${list.chainId}`);
+  requireTrueNames(first, names);
   const byKey = new Map(files.flatMap(({ signature }) => (signature === undefined ? [] : [[signature.publicKey, signature] as const])));
   const signers = list.signers.filter(({ publicKey }) => byKey.has(publicKey));
   for (const { path, signature } of files) {
@@ -237,25 +192,12 @@ async function readProposal(paths: readonly string[], list: ModulesResponse, opt
   const missing = list.signers.filter(({ publicKey }) => !byKey.has(publicKey)).map(({ publicKey }) => publicKey);
   const neededWeight = Math.floor((2 * totalWeight) / 3) + 1;
   const signatures = { hasQuorum: isQuorum(signedWeight, totalWeight), signedWeight, neededWeight, totalWeight, signedBy: keys, missing };
-  const described = describe(first, modules);
+  const described = describeFile(first, modules);
   const onNode = described.modules.map((module) => {
     const installed = list.installed.find(({ declarationHash }) => declarationHash === module.declarationHash);
     return { ...module, name: module.name ?? installed?.name ?? null, isInstalled: installed !== undefined };
   });
   return { signed, report: { ...described, modules: onNode, signatures, ...(await checkPlan(signed, options)) } };
-}
-
-/** `planHash` lets operators compare what they sign. */
-function describe({ chainId, plan }: PlanFile, modules: readonly PlannableModule[]) {
-  const described = describePlan(
-    plan,
-    withAllVersions(modules).map(({ api }) => api),
-  );
-  return {
-    planHash: toHex(sha256(planSigningBytes(chainId, plan))),
-    ...described,
-    modules: described.modules.map(({ isInstalled: _, ...module }) => module),
-  };
 }
 
 function warnOfMissing({ height, modules }: NonNullable<ModulesResponse["plan"]>): void {

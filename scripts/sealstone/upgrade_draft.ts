@@ -5,11 +5,13 @@ import { answered, type NodeChoice, rpcOf } from "../../node/cli/node_option.ts"
 import { defaultParametersOf, planTermsOf } from "../../node/cli/plan_defaults.ts";
 import { usageFailure } from "../../node/command/failure.ts";
 import type { PlannableModule } from "../../node/config/named_modules.ts";
+import { readableFieldsOf } from "../../node/config/plan_values.ts";
 import { declaredVersionsOf, type ModuleApi } from "../../types/modules/declaration.ts";
 import { REVISION_MODULES, revision } from "../../types/modules/revision.ts";
 import { PLAN_NAME_LENGTH_MAX } from "../../types/modules/upgrade_plan.ts";
 import { meantHint } from "../../types/near.ts";
 import type { ModulesResponse } from "../../types/rpc/module_routes.ts";
+import type { FieldKind } from "../../types/schema/fields.ts";
 
 export interface DraftRequest {
   readonly names: readonly string[];
@@ -54,6 +56,40 @@ export async function draftPlan({ names, height, modules, list, choice }: DraftR
   }
   const name = names.join(", ").slice(0, PLAN_NAME_LENGTH_MAX);
   return { chainId: list.chainId, name, sequence: list.nextSequence, height, modules: entries };
+}
+
+export interface DraftAdvice {
+  /** As MODULE.PARAMETER. */
+  readonly toFillIn: readonly string[];
+  /** For those, and for the lists that the draft leaves empty. */
+  readonly examples: Readonly<Record<string, unknown>>;
+  /** By module. */
+  readonly notes: Readonly<Record<string, string>>;
+}
+
+export function adviceOf(
+  entries: readonly { readonly name: string; readonly parameters: Readonly<Record<string, unknown>> }[],
+  { modules, list }: Pick<DraftRequest, "modules" | "list">,
+): DraftAdvice {
+  const advice = { toFillIn: [] as string[], examples: {} as Record<string, unknown>, notes: {} as Record<string, string> };
+  for (const { name, parameters } of entries) {
+    const { api, planForm } = modules.findLast((each) => each.api.name === name) as PlannableModule<ModuleCommands>;
+    const readable = readableFieldsOf(api, planForm);
+    for (const [field, value] of Object.entries(parameters)) {
+      const example = planForm?.examples?.[field] ?? readable.get(field)?.example;
+      if (value === null) advice.toFillIn.push(`${name}.${field}`);
+      if (value === null || (value === "" && example !== undefined))
+        advice.examples[`${name}.${field}`] = example ?? exampleOf(api.parameters.fields[field]?.kind);
+    }
+    if (planForm?.note !== undefined && !list.modules.some((each) => each.name === name)) advice.notes[name] = planForm.note;
+  }
+  return advice;
+}
+
+function exampleOf(kind: FieldKind | undefined): unknown {
+  if (kind?.type === "enum") return kind.values[0];
+  const examples: Readonly<Record<string, unknown>> = { bool: false, hash: "64 HEX DIGITS", text: "TEXT", bytes: "HEX DIGITS" };
+  return examples[kind?.type ?? ""] ?? 100;
 }
 
 /** Replaces the nulls for which there is a default. */

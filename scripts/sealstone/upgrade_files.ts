@@ -1,13 +1,17 @@
 /** The two files of an upgrade: the plan as an operator writes it, with names of modules, and one validator's signature of it. */
 
+import { writeFileSync } from "node:fs";
 import * as z from "zod";
 import { verifyEd25519 } from "../../crypto/ed25519_sodium.ts";
-import { usageFailure } from "../../node/command/failure.ts";
+import { sha256 } from "../../crypto/hashes.ts";
+import { withAllVersions } from "../../ledger/upgrades/known_modules.ts";
+import { CommandFailure, messageOf, systemCodeOf, usageFailure } from "../../node/command/failure.ts";
 import { describeIssues } from "../../node/config/json_file.ts";
 import { readJson } from "../../node/config/json_text.ts";
 import { integer, namedModulesSchemaOf, type PlannableModule, strict } from "../../node/config/named_modules.ts";
-import { NO_NAMES, type PlanNames, planNamesSchema } from "../../node/config/plan_names.ts";
+import { findNameConflict, NO_NAMES, type PlanNames, planNamesSchema } from "../../node/config/plan_names.ts";
 import { readTextFile } from "../../node/config/text_file.ts";
+import { describePlan } from "../../node/rpc/modules/upgrades.ts";
 import { fromHex, toHex } from "../../types/bytes.ts";
 import type { ChainId } from "../../types/ids.ts";
 import { isRecord } from "../../types/modules/declaration_check.ts";
@@ -66,6 +70,42 @@ function readSignature(path: string, json: unknown): PlanFile {
 
 export const isSamePlan = (left: PlanFile, right: PlanFile): boolean =>
   toHex(planSigningBytes(left.chainId, left.plan)) === toHex(planSigningBytes(right.chainId, right.plan));
+
+/** `planHash` lets operators compare what they sign. */
+export function describeFile({ chainId, plan }: PlanFile, modules: readonly PlannableModule[]) {
+  const described = describePlan(
+    plan,
+    withAllVersions(modules).map(({ api }) => api),
+  );
+  return {
+    planHash: toHex(sha256(planSigningBytes(chainId, plan))),
+    ...described,
+    modules: described.modules.map(({ isInstalled: _, ...module }) => module),
+  };
+}
+
+/** UP13: a plan's own `names` decide its bytes, so a signer who reads "USD" must get the chain's USD. Throws CommandFailure "usage". */
+export function requireTrueNames({ path, names }: PlanFile, chain: PlanNames): void {
+  const conflict = names && findNameConflict(names, chain);
+  if (conflict !== undefined) throw usageFailure(`${path}: "names" does not agree with the chain on ${conflict}; write the plan again`);
+}
+
+/** With one line for each entry of `names`, which nobody edits. */
+export function planFileText({ names, ...plan }: { readonly names?: PlanNames | undefined; readonly modules: unknown }): string {
+  const text = JSON.stringify(plan, undefined, 2);
+  if (names === undefined) return `${text}\n`;
+  const listed = JSON.stringify({ names }, undefined, 2).replace(/\{[^{}[\]]*\}/g, (entry) => entry.replace(/\s+/g, " "));
+  return `${text.slice(0, -2)},${listed.slice(1)}\n`;
+}
+
+export function writeNewFile(path: string, text: string): void {
+  try {
+    writeFileSync(path, text, { flag: "wx" });
+  } catch (error) {
+    if (systemCodeOf(error) === "EEXIST") throw usageFailure(`${path} exists and is not replaced; choose another file for --out`);
+    throw new CommandFailure("environment", `${path} cannot be written: ${messageOf(error)}`);
+  }
+}
 
 function planSchemaOf(modules: readonly PlannableModule[], names: PlanNames) {
   const chainError = "must be the chain's id, 64 hex digits; `sealstone upgrade show` prints it";

@@ -2,6 +2,8 @@
 
 import { describeValue } from "../../node/command/result.ts";
 import type { ModulesResponse } from "../../types/rpc/module_routes.ts";
+import type { Trial } from "./upgrade_check.ts";
+import type { DraftAdvice } from "./upgrade_draft.ts";
 
 interface Plan {
   readonly name: string;
@@ -20,6 +22,26 @@ interface Proposal extends Plan {
   readonly signatures: { readonly signedWeight: number; readonly neededWeight: number; readonly missing: readonly string[] };
   readonly result: string;
   readonly advice?: string | undefined;
+  readonly trial?: Trial | undefined;
+}
+
+/** Whole lines, or nothing. */
+export function adviceText({ toFillIn, examples, notes }: DraftAdvice): string {
+  const listOf = (title: string, fields: readonly string[]): string[] =>
+    fields.length === 0 ? [] : [title, ...fields.map((field) => `  ${field}: ${JSON.stringify(examples[field])}`)];
+  const optional = Object.keys(examples).filter((field) => !toFillIn.includes(field));
+  return [
+    ...listOf(`Fill in ${toFillIn.join(", ")}. For example:`, toFillIn),
+    ...listOf("These may stay empty. For example:", optional),
+    ...Object.entries(notes).map(([name, note]) => `The plan activates ${name}. ${note}`),
+  ]
+    .map((line) => `${line}\n`)
+    .join("");
+}
+
+export function trialText({ type, reason }: Trial): string {
+  if (type === "applied") return "The node has activated the plan on a copy of its state.";
+  return type === "dropped" ? `The present state would drop the plan: ${reason}` : `The plan could not be tried on a node: ${reason}.`;
 }
 
 export function planText({ name, sequence, height, planHash, modules }: Plan): string {
@@ -31,6 +53,8 @@ export function planText({ name, sequence, height, planHash, modules }: Plan): s
   return [`Plan ${JSON.stringify(name)} (sequence ${sequence}) activates at height ${height}:`, ...lines, ...hash].join("\n");
 }
 
+const NO_REASON = "This node has no record of the reason. Ask one that executed that block with this release, or see the log.";
+
 export function upgradesText({ height, nextSequence, modules, plan, lastPlan }: ModulesResponse, proposal: Proposal | undefined): string {
   const active = modules.map(({ name, version }) => `${name} (version ${version})`).join(", ") || "none";
   const outcome = lastPlan?.isApplied === true ? "was applied" : "could not be applied, and was dropped";
@@ -38,6 +62,7 @@ export function upgradesText({ height, nextSequence, modules, plan, lastPlan }: 
     `The chain is at height ${height}. The next plan needs sequence ${nextSequence}.`,
     `Activated by plans: ${active}.`,
     ...(lastPlan === null ? [] : [`The last plan, ${JSON.stringify(lastPlan.name)} for height ${lastPlan.height}, ${outcome}.`]),
+    ...(lastPlan?.isApplied === false ? [lastPlan.reason === undefined ? NO_REASON : `Reason: ${lastPlan.reason}`] : []),
   ];
   const pending = plan === null ? "No plan is pending." : `Pending: ${planText(plan)}`;
   return [chain.join("\n"), pending, ...(proposal === undefined ? [] : [proposalText(proposal)])].join("\n\n");
@@ -50,5 +75,6 @@ function proposalText(proposal: Proposal): string {
     `The signatures have weight ${signedWeight}, and a quorum needs ${neededWeight}.`,
     ...missing.map((key) => `  not signed by ${key}`),
     proposal.result === "ok" ? "The chain would accept it." : `The chain would refuse it (${proposal.result}). ${proposal.advice ?? ""}`,
+    ...(proposal.trial === undefined ? [] : [trialText(proposal.trial)]),
   ].join("\n");
 }

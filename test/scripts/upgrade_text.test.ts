@@ -19,6 +19,7 @@ t.test("upgradesText: a proposal shows every parameter, its hash, and who has no
     "The chain is at height 40. The next plan needs sequence 2.",
     "Activated by plans: none.",
     'The last plan, "first" for height 30, could not be applied, and was dropped.',
+    "This node has no record of the reason. Ask one that executed that block with this release, or see the log.",
     "",
     "No plan is pending.",
     "",

@@ -57,7 +57,13 @@ export const modulesRoute = defineRoute({
       .list(t.object({ ...version, fromHeight: height }), LEGACY_ID_MAX)
       .describe("Markets, members and builders, where genesis or the node's configuration has activated them rather than a plan."),
     plan: t.nullable(t.object(plan)).describe("The plan that is accepted and waits for its height."),
-    lastPlan: t.nullable(t.object({ ...plan, isApplied: t.bool.describe("False: it could not be activated, and was dropped.") })),
+    lastPlan: t.nullable(
+      t.object({
+        ...plan,
+        isApplied: t.bool.describe("False: it could not be activated, and was dropped."),
+        reason: t.optional(t.string.describe("Why it was dropped, if this node has executed that block.")),
+      }),
+    ),
     nextSequence: t.u32.describe("The `sequence` that the next plan must have."),
     signers: t.list(t.object({ publicKey: t.hash, weight: t.u64 }), VALIDATORS_MAX).describe("The validators that may sign a plan now."),
     installed: t.list(t.object(version), INSTALLED_MAX).describe("The versions that this node can run."),
@@ -70,8 +76,10 @@ export type ModulesResponse = Infer<typeof modulesRoute.response>;
 export const planCheckRoute = defineRoute({
   method: "POST",
   path: "/v1/upgrades/check",
-  summary: "What the chain would answer to a signed upgrade plan in the next block. Nothing is submitted",
-  body: { "application/octet-stream": { type: "string", format: "binary", description: "The SignedPlan encoding." } },
+  summary: "What the chain would answer to an upgrade plan in the next block, and whether it would activate. Nothing is submitted",
+  body: {
+    "application/octet-stream": { type: "string", format: "binary", description: "The SignedPlan encoding, with or without signatures." },
+  },
   response: t.object({
     result: t.string.describe('"ok", the name of the error, or "planWouldBeDropped".'),
     advice: t.optional(t.string),
@@ -79,6 +87,7 @@ export const planCheckRoute = defineRoute({
       t.object({
         type: t.literal("applied", "dropped", "untried").describe("What became of the plan on a copy of the present state."),
         reason: t.optional(t.string),
+        retryAfterMs: t.optional(t.u64.describe("For a plan without a quorum: when the node has time for its trial.")),
       }),
     ),
   }),

@@ -27,7 +27,7 @@ export const commands: ModuleCommands = {
   planForm: {
     fields: { keys: { example: ["ACCOUNT1", "ACCOUNT2", "ACCOUNT3"], isReadable: Array.isArray, schemaOf: () => account.array() } },
     examples: { threshold: 2 },
-    note: `From then on the venue's operations, such as opening a market, are announced ("sealstone venue announce") and wait for delayMs: ${VENUE_DELAY_MS_DEFAULT / 3_600_000} hours unless you change it. "market open" is then refused.`,
+    note: `From then on, every operation of the venue waits for a delay: ${VENUE_DELAY_MS_DEFAULT / 3_600_000} hours, unless you change venue.delayMs. "market open" is then refused; a listing is made with "venue announce market", and takes that long.`,
   },
   add,
   planParameters(json) {

@@ -3,8 +3,11 @@
 import type { Budget } from "../../../p2p/rate_limiter.ts";
 import type { ModuleEventHistory } from "../../history/module_events.ts";
 import type { ModuleService, ServiceContext } from "../../modules/service.ts";
+import type { DroppedPlan } from "./dropped_plan.ts";
 
 export interface ModulesCore extends ModuleService, Pick<ServiceContext, "chainId" | "ledger" | "certified" | "loadModules"> {
+  readonly isValidator: boolean;
+  readonly droppedPlan: DroppedPlan;
   /** Undefined on a node that keeps no history. */
   readonly events: ModuleEventHistory | undefined;
   /** NM6: the milliseconds that queries may still take. */

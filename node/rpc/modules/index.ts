@@ -7,6 +7,7 @@ import { createModuleEventRecorder } from "../../history/module_events.ts";
 import type { NodeModule } from "../../modules/interface.ts";
 import type { ServiceContext } from "../../modules/service.ts";
 import type { ModulesCore } from "./core.ts";
+import { openDroppedPlan } from "./dropped_plan.ts";
 import { moduleRoutes } from "./routes.ts";
 import { ROUTES_WITHOUT_LEDGER } from "./upgrades.ts";
 
@@ -21,16 +22,19 @@ export const kernelNode: NodeModule<ModulesCore> = {
   routes: ({ service }) => (service === undefined ? ROUTES_WITHOUT_LEDGER : moduleRoutes(service)),
 };
 
-function start({ chainId, ledger, certified, loadModules, dataDirectory, keepsHistory, store, log }: ServiceContext): ModulesCore {
+function start({ chainId, ledger, certified, loadModules, dataDirectory, keepsHistory, store, log, own }: ServiceContext): ModulesCore {
   const open = (): ModuleEvents => ModuleEvents.open({ file: join(dataDirectory, MODULE_EVENTS_FILE), chainId });
   const { known } = ledger.modules;
   const events = keepsHistory ? createModuleEventRecorder({ open, known, oldestHeight: () => store.oldestHeight, log }) : undefined;
+  const droppedPlan = openDroppedPlan({ chainId, dataDirectory, log });
   let quietUntilMs = 0;
   return {
     chainId,
     ledger,
     certified,
     loadModules,
+    isValidator: own !== undefined,
+    droppedPlan,
     events,
     queryTime: createBudget({ ...QUERY_TIME, nowMs: performance.now() }),
     onQueryFailure(failure) {
@@ -38,7 +42,8 @@ function start({ chainId, ledger, certified, loadModules, dataDirectory, keepsHi
       quietUntilMs = performance.now() + QUERY_LOG_MS;
       log.warn(failure, "a query of a module failed");
     },
-    onExecuted({ height, timeMs }, { moduleEvents = [] }) {
+    onExecuted({ height, timeMs }, { moduleEvents = [], moduleFailures }) {
+      if (moduleFailures !== undefined) droppedPlan.note(height, moduleFailures);
       if (ledger.modules.active.some(({ api }) => api.legacy === undefined)) events?.note({ height, timeMs, events: moduleEvents });
     },
     beforeSnapshot: () => events?.flush(),

@@ -1,8 +1,6 @@
 /** `GET /v1/modules` and `POST /v1/upgrades/check`: which modules run, and which are about to. */
 
-import { setTimeout as wait } from "node:timers/promises";
 import { declarationHashOf } from "../../../crypto/table_proof.ts";
-import type { PlanTrial } from "../../../ledger/upgrades/plan_trial.ts";
 import { toHex } from "../../../types/bytes.ts";
 import { gasRoute } from "../../../types/fees/gas_route.ts";
 import { Height } from "../../../types/ids.ts";
@@ -10,27 +8,22 @@ import type { ModuleApi } from "../../../types/modules/declaration.ts";
 import { declarationToJson } from "../../../types/modules/declaration_json.ts";
 import { PLAN_ADVICE } from "../../../types/modules/result_codes.ts";
 import { revision } from "../../../types/modules/revision.ts";
-import { type PlannedModule, signedPlanCodec, type UpgradePlan, upgradePlanCodec } from "../../../types/modules/upgrade_plan.ts";
+import { type PlannedModule, signedPlanCodec, type UpgradePlan } from "../../../types/modules/upgrade_plan.ts";
 import { depositsRoute } from "../../../types/rpc/deposits.ts";
 import { modulesRoute, planCheckRoute } from "../../../types/rpc/module_routes.ts";
 import { bodyOf } from "../http/body.ts";
 import { badRequest, failureResponse, notFound } from "../http/errors.ts";
 import { type ServedRoute, serve } from "../http/serve.ts";
 import type { ModulesCore } from "./core.ts";
+import { createTrials, createUnsignedTrials } from "./plan_trials.ts";
 
 export const ROUTES_WITHOUT_LEDGER: readonly ServedRoute[] = [modulesRoute, planCheckRoute, depositsRoute, gasRoute].map((route) =>
   serve(route, () => failureResponse(notFound("this chain has no modules", 'only the application "ledger" runs them'))),
 );
 
-/** UP12: whoever has seen a signed plan can ask for its trial again and again. */
-const TRIAL_PAUSE_MS = 2_000;
-/** UP12: a result is reused for this multiple of the time that its trial took. */
-const TRIAL_REUSE_FACTOR = 50;
-
-const SYSTEM_CLOCK = { nowMs: () => performance.now(), sleep: (ms: number): Promise<void> => wait(ms, undefined, { ref: false }) };
-
-export function upgradeRoutes({ chainId, ledger, loadModules }: ModulesCore): ServedRoute[] {
-  const trialOf = createTrials({ ledger, loadModules });
+export function upgradeRoutes(core: ModulesCore): ServedRoute[] {
+  const { chainId, ledger, droppedPlan } = core;
+  const [trialOf, unsignedTrialOf] = [createTrials(core), createUnsignedTrials(core)];
   const list = serve(modulesRoute, () => {
     const { modules: reader, height } = ledger;
     const { pending, last, nextSequence, signers } = reader.upgrades;
@@ -42,7 +35,8 @@ export function upgradeRoutes({ chainId, ledger, loadModules }: ModulesCore): Se
       declaration: declarationToJson(api),
     }));
     const plan = pending === undefined ? null : describePlan(pending, reader.known);
-    const lastPlan = last === undefined ? null : { ...describePlan(last.plan, reader.known), isApplied: last.isApplied };
+    const reason = last?.isApplied === false ? droppedPlan.reasonAt(last.plan.height) : undefined;
+    const lastPlan = last === undefined ? null : { ...describePlan(last.plan, reader.known), isApplied: last.isApplied, reason };
     const configured = reader.configured.map(({ api, fromHeight }) => ({ ...versionOf(api), fromHeight: Height.of(fromHeight) }));
     return { chainId, height, modules, configured, plan, lastPlan, nextSequence, signers, installed: reader.known.map(versionOf) };
   });
@@ -55,36 +49,14 @@ export function upgradeRoutes({ chainId, ledger, loadModules }: ModulesCore): Se
     const reason = findDropReason(signed.value.plan, ledger);
     if (result === "ok")
       return reason === undefined ? { result, trial: await trialOf(signed.value.plan) } : { result: "planWouldBeDropped", advice: reason };
+    if (result === "planQuorum") {
+      const trial = reason === undefined ? await unsignedTrialOf(signed.value.plan) : { type: "dropped" as const, reason };
+      return { result, advice: PLAN_ADVICE[result], trial };
+    }
     // The general advice on versions is wrong for a legacy module that an earlier plan activated.
     return { result, advice: (result === "planVersion" ? reason : undefined) ?? PLAN_ADVICE[result] };
   });
   return [list, check];
-}
-
-/** A request waits for its turn, and requests for the same plan share one trial. */
-export function createTrials(
-  { ledger, loadModules }: Pick<ModulesCore, "ledger" | "loadModules">,
-  { nowMs, sleep } = SYSTEM_CLOCK,
-): (plan: UpgradePlan) => Promise<PlanTrial> {
-  const trials = new Map<string, Promise<PlanTrial>>();
-  let turn: Promise<unknown> = Promise.resolve();
-  return (plan) => {
-    const key = toHex(upgradePlanCodec.encode(plan));
-    const shared = trials.get(key);
-    if (shared !== undefined) return shared;
-    let beganMs: number | undefined;
-    const trial = turn.then(async () => {
-      await loadModules?.(plan.modules);
-      beganMs = nowMs();
-      return ledger.tryPlan(plan);
-    });
-    trials.set(key, trial);
-    turn = Promise.allSettled([trial]).then(() => {
-      void sleep(beganMs === undefined ? 0 : TRIAL_REUSE_FACTOR * (nowMs() - beganMs)).then(() => trials.delete(key));
-      return sleep(TRIAL_PAUSE_MS);
-    });
-    return trial;
-  };
 }
 
 /** UP6: acceptance cannot depend on a node's declarations, so the chain accepts a plan that it must drop at its height. This finds the reasons that

@@ -57,7 +57,7 @@ async function openChain(t: Test) {
       writeFileSync(file("plan.json"), JSON.stringify({ ...plan, height: (await heightOf()) + LEAD_HEIGHTS }));
       const key = ["--config", configPath, "--passphrase-file", file("passphrase")];
       const signed = await runSealstone("upgrade", "sign", file("plan.json"), ...key, "--out", signature);
-      t.match(signed, { code: 0, stderr: /^$/ });
+      t.equal(signed.code, 0, signed.stderr);
       return upgrade("submit", signature, "--seed-file", file("payer.seed"), ...flags);
     }
     async function draft(...names: string[]) {
@@ -106,9 +106,10 @@ t.test("UP12, NM10: the draft for all modules needs only accounts and targets; a
     ...plan,
     modules: plan.modules.map((each) => ({ ...each, parameters: { ...each.parameters, ...given[each.name], ...more[each.name] } })),
   });
-  t.match(await node.submit(planWith({ rent: { dayMs: 1 } })), { code: 1, stderr: /not submitted: planWouldBeDropped: rent: .*dayMs/ });
+  const unknownAsset = planWith({ symbols: { assets: "99=GOLD" } });
+  t.match(await node.submit(unknownAsset), { code: 1, stderr: /not submitted: planWouldBeDropped: symbols: .*assetNotFound/ });
   t.equal((await node.modules()).nextSequence, 1);
-  t.match(await node.submit(planWith({ rent: { dayMs: 1 } }), "--force"), { code: 0, json: { trial: { type: "dropped" } } });
+  t.match(await node.submit(unknownAsset, "--force"), { code: 0, json: { trial: { type: "dropped" } } });
   t.match(await node.submit({ ...planWith({}), sequence: 2 }), { code: 0, json: { trial: { type: "applied" } } });
   await until("the plan is applied", async () => (await node.modules()).lastPlan?.sequence === 2);
   t.match((await node.modules()).lastPlan, { isApplied: true });

@@ -1,7 +1,7 @@
 /** What requests for the trial of a plan may cost, on a clock of the test's own. */
 
 import t from "tap";
-import { createTrials } from "../../../node/rpc/modules/upgrades.ts";
+import { createTrials, createUnsignedTrials } from "../../../node/rpc/modules/plan_trials.ts";
 
 const planNamed = (name: string) => ({ name, sequence: 1, height: 1_000_000, modules: [] });
 const settle = () => new Promise((resolve) => setImmediate(resolve));
@@ -34,4 +34,22 @@ t.test("UP12: a plan whose trial takes a second gets 2 % of the time, and keeps 
 t.test("UP12: on a small state every two seconds bring a new result", async (t) => {
   const { length } = await askFor(["one"], 1);
   t.ok(length > 280 && length <= 300, `${length} trials`);
+});
+
+t.test("UP12: unsigned plans, all different and asked without a pause, get 2 % of a validator's time and a small copy", async (t) => {
+  let [now, spentMs] = [0, 0];
+  const sizes = new Set<number>();
+  function tryPlan(_, stateMibMax) {
+    now += 100;
+    spentMs += 100;
+    sizes.add(stateMibMax);
+    return { type: "applied" };
+  }
+  const trialOf = createUnsignedTrials({ ledger: { tryPlan }, isValidator: true }, { nowMs: () => now });
+  t.match(await Promise.all([trialOf(planNamed("a")), trialOf(planNamed("b"))]), [{ type: "applied" }, { type: "untried" }]);
+  for (; now < 600_000; now += 20) await trialOf(planNamed(`${now}`));
+  t.ok(spentMs >= 12_000 && spentMs <= 13_200, `${spentMs} ms`);
+  t.strictSame([...sizes], [8]);
+  now += (await trialOf(planNamed("told"))).retryAfterMs ?? 500;
+  t.match(await trialOf(planNamed("told")), { type: "applied" }, "the time that a busy node names is enough");
 });
