@@ -123,7 +123,7 @@ function requireRuntimes(runtimes: readonly Runtime[], { only }: Options): Outco
   return wanted.flatMap((name) => {
     const runtime = runtimes.find((each) => each.name === name);
     if (runtime !== undefined) print(`${name} ${runtime.version}`);
-    else if (OWN_RUNTIME === "deno") print("node  no Node 24 or newer here: its half of the tests is left out (npm ci installs Node)");
+    else if (OWN_RUNTIME === "deno") print("node  no Node 24.15 or newer here: its half of the tests is left out (npm ci installs Node)");
     if (runtime !== undefined || OWN_RUNTIME === "deno") return [];
     const failure = { text: `${name} was not found: npm ci installs it`, command: `npx ${name} --version` };
     return [{ name: `check ${name} is installed`, durationMs: 0, passed: 0, failed: 1, skipped: 0, skips: [], failure }];

@@ -6,8 +6,6 @@ import { fileURLToPath } from "node:url";
 
 export type RuntimeName = "node" | "deno";
 
-export const MAJOR_VERSION_MIN = { node: 24, deno: 2 } as const;
-
 export const OWN_RUNTIME: RuntimeName = "deno" in process.versions ? "deno" : "node";
 
 /** The project's root: where scripts/ and node_modules/ are. */

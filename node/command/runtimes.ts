@@ -6,8 +6,9 @@ import { existsSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { CommandFailure } from "./failure.ts";
 import { moduleFile } from "./module_file.ts";
-import { CACHE, MAJOR_VERSION_MIN, OWN_RUNTIME, PROJECT_ROOT, type RuntimeName } from "./paths.ts";
+import { CACHE, OWN_RUNTIME, PROJECT_ROOT, type RuntimeName } from "./paths.ts";
 import { findPrebuilt, PREBUILT_PROGRAMS, prebuildDirectory } from "./prebuild.ts";
+import { neededVersionOf } from "./versions.ts";
 
 export { OWN_RUNTIME, PROJECT_ROOT, type RuntimeName };
 
@@ -45,7 +46,7 @@ export function findRuntime(name: RuntimeName): Runtime | undefined {
   if (name === OWN_RUNTIME) return { name, executable: process.execPath, version: process.versions[name] ?? "" };
   for (const executable of candidatesOf(name)) {
     const version = versionOf(name, executable);
-    if (version !== undefined && Number.parseInt(version, 10) >= MAJOR_VERSION_MIN[name]) return { name, executable, version };
+    if (version !== undefined && neededVersionOf(name, version) === undefined) return { name, executable, version };
   }
   return undefined;
 }

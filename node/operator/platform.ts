@@ -3,9 +3,9 @@
 
 import process from "node:process";
 import { CommandFailure, messageOf, reportFailure } from "../command/failure.ts";
-import { MAJOR_VERSION_MIN, OWN_RUNTIME, type RuntimeName } from "../command/paths.ts";
+import { OWN_RUNTIME, type RuntimeName } from "../command/paths.ts";
+import { requireSupportedRuntime } from "../command/versions.ts";
 
-const RUNTIME_TITLES = { node: "Node", deno: "Deno" } as const;
 /** The prebuilt libsodium addon needs it. */
 const GLIBC_MIN = { major: 2, minor: 33 } as const;
 const SYSTEMS = `macOS, or Linux with glibc ${GLIBC_MIN.major}.${GLIBC_MIN.minor} or newer`;
@@ -34,9 +34,7 @@ const OWN_PLATFORM: Platform = {
 /** Throws CommandFailure "environment". The C library is judged by whether the addon loads, so a system that works is never refused. */
 export async function requireSupportedPlatform(platform: Platform = OWN_PLATFORM): Promise<void> {
   const { runtime, version, system } = platform;
-  const title = RUNTIME_TITLES[runtime];
-  if (Number.parseInt(version, 10) < MAJOR_VERSION_MIN[runtime])
-    throw unsupported(`${title} ${MAJOR_VERSION_MIN[runtime]} or newer`, `this is ${title} ${version}`);
+  requireSupportedRuntime(runtime, version);
   if (system === "win32") throw unsupported(SYSTEMS, "this is Windows, where it runs only inside WSL 2");
   try {
     await platform.loadAddon();

@@ -20,7 +20,7 @@ export const APPLICATION: Project = {
   first: ["test", "network"],
   readme: `# A Sealstone application
 
-\`names.ts\` is a name service that Sealstone's validators replicate. It needs Node 24 or later.
+\`names.ts\` is a name service that Sealstone's validators replicate. It needs Node 24.15 or later.
 
 | Command | What it does |
 |---|---|
@@ -48,7 +48,7 @@ export const BOTS: Project = {
   first: ["testnet", "maker"],
   readme: `# Bots for perpetuals on Sealstone
 
-Two examples to start from. They need Node 24 or later.
+Two examples to start from. They need Node 24.15 or later.
 
 | Command | What it does |
 |---|---|
@@ -73,7 +73,7 @@ export const ROLLUP: Project = {
   readme: `# A rollup on a Sealstone namespace
 
 \`rollup.ts\` keeps balances of points. The chain orders its transactions, and each copy of the
-program verifies and executes them. It needs Node 24 or later.
+program verifies and executes them. It needs Node 24.15 or later.
 
 | Command | What it does |
 |---|---|

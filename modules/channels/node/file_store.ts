@@ -5,6 +5,7 @@ import { dirname } from "node:path";
 import process from "node:process";
 import { DatabaseSync } from "node:sqlite";
 import { setImmediate } from "node:timers";
+import { requireSupportedRuntime } from "../../../node/command/versions.ts";
 
 type Value = string | undefined;
 
@@ -68,6 +69,7 @@ export function openChannelStore(file: string): FileChannelStore {
 }
 
 function openDatabase(file: string): DatabaseSync {
+  requireSupportedRuntime();
   // Closing a descriptor would drop the locks that this process holds on the file, so only a new file is opened here.
   try {
     closeSync(openSync(file, "wx", 0o600));

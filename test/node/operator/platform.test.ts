@@ -7,11 +7,12 @@ import process from "node:process";
 import { pathToFileURL } from "node:url";
 import t from "tap";
 import { OWN_RUNTIME, PROJECT_ROOT } from "../../../node/command/runtimes.ts";
+import { NODE_VERSION_MIN, neededVersionOf } from "../../../node/command/versions.ts";
 import { type Platform, requireSupportedPlatform } from "../../../node/operator/platform.ts";
 
 const GOOD: Platform = {
   runtime: "node",
-  version: "24.0.0",
+  version: "24.15.0",
   system: "linux",
   processor: "x64",
   loadAddon: async () => undefined,
@@ -22,7 +23,9 @@ const SYSTEMS = "Sealstone needs macOS, or Linux with glibc 2.33 or newer, but";
 
 t.test("requireSupportedPlatform: one sentence says what is needed and what was found", async (t) => {
   const cases: [Partial<Platform>, string][] = [
-    [{ version: "20.20.2" }, "Sealstone needs Node 24 or newer, but this is Node 20.20.2."],
+    [{ version: "20.20.2" }, "Sealstone needs Node 24.15 or newer, but this is Node 20.20.2."],
+    [{ version: "24.14.1" }, "Sealstone needs Node 24.15 or newer, but this is Node 24.14.1."],
+    [{ version: "25.8.2" }, "Sealstone needs Node 25.9 or newer, but this is Node 25.8.2."],
     [{ runtime: "deno", version: "1.46.3" }, "Sealstone needs Deno 2 or newer, but this is Deno 1.46.3."],
     [{ system: "win32" }, `${SYSTEMS} this is Windows, where it runs only inside WSL 2.`],
     [{ loadAddon, glibcVersion: () => undefined }, `${SYSTEMS} this Linux has another C library, such as Alpine's musl.`],
@@ -36,6 +39,14 @@ t.test("requireSupportedPlatform: one sentence says what is needed and what was 
 t.test("requireSupportedPlatform: accepts this machine, and any system on which the addon loads", async (t) => {
   await t.resolves(requireSupportedPlatform());
   await t.resolves(requireSupportedPlatform({ ...GOOD, system: "darwin", glibcVersion: () => undefined }));
+});
+
+t.test("neededVersionOf: accepts what `engines` names, and nothing before it", async (t) => {
+  const { engines } = JSON.parse(readFileSync(join(PROJECT_ROOT, "package.json"), "utf8"));
+  t.equal(engines.node, `^${NODE_VERSION_MIN} || >=25.9.0`);
+  for (const version of [NODE_VERSION_MIN, "24.100.0", "25.9.0", "26.0.0", "27.0.0-nightly"])
+    t.equal(neededVersionOf("node", version), undefined);
+  for (const version of ["23.20.0", "24.2.0", "25.0.0"]) t.ok(neededVersionOf("node", version), version);
 });
 
 /** The files and packages that are loaded before the first line of `entry` runs. */
@@ -64,7 +75,7 @@ t.test("entry points: load no package and no new part of Node before the check",
 
 const ON_NODE = { skip: OWN_RUNTIME !== "node" && "the version is replaced through an option of Node" };
 const AS_NODE_20 = 'data:text/javascript,Object.defineProperty(process.versions, "node", { value: "20.20.2" })';
-const SENTENCE = "Sealstone needs Node 24 or newer, but this is Node 20.20.2.\n";
+const SENTENCE = "Sealstone needs Node 24.15 or newer, but this is Node 20.20.2.\n";
 
 function runAsNode20(directory: string, ...args: readonly string[]) {
   const env = { ...process.env, TMPDIR: directory };
@@ -89,4 +100,10 @@ t.test("on Node 20: startTestnet rejects with the sentence before it writes anyt
   const program = `const { startTestnet } = await import(${entry}); await startTestnet({ port: 0 }).catch((error) => console.log(error.message));`;
   t.strictSame(runAsNode20(directory, "--input-type=module", "--eval", program), { status: 0, stdout: SENTENCE, stderr: "" });
   t.same(readdirSync(directory), []);
+});
+
+t.test("on Node 20: the SDK is not refused", ON_NODE, async (t) => {
+  const entry = JSON.stringify(pathToFileURL(join(PROJECT_ROOT, "client/index.ts")));
+  const program = `const { createClient } = await import(${entry}); console.log(typeof createClient({ url: "http://127.0.0.1:1" }).pay);`;
+  t.match(runAsNode20(t.testdir(), "--input-type=module", "--eval", program), { status: 0, stdout: "function" });
 });
