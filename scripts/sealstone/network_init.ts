@@ -90,6 +90,7 @@ export async function initNetwork(directory: string, options: InitOptions): Prom
     account: isFunded ? { id: funded.id, seedFile: funded.seedFile } : null,
     issuer: isIssuing ? { id: issuer.id, seedFile: issuer.seedFile } : null,
     files: written.files,
+    optionalPackages: written.peers,
   };
 }
 

@@ -26,6 +26,8 @@ export interface NetworkSummary {
   readonly account: NewAccount | null;
   readonly issuer: NewAccount | null;
   readonly files: readonly string[];
+  /** What `sealstone install` has to install for its nodes. */
+  readonly optionalPackages: readonly string[];
 }
 
 /** The command line as the user gave it. */
@@ -41,7 +43,7 @@ export function describeNetwork(network: NetworkSummary, given: Given): string {
     each === null ? [] : [[title, `${each.id} (${join(given.directory, each.seedFile)})`]];
   const facts = formatTable([["Chain id", chainId], ...accountRow("Funded account", account), ...accountRow("Issuer", issuer)]);
   const rows = validators.map(({ validator, host, port, rpcPort }) => [`${validator}`, host, `${port}`, `${rpcPort}`]);
-  const steps = [...startSteps(network, given), ...useSteps(network, given)];
+  const steps = [...installSteps(network, given), ...startSteps(network, given), ...useSteps(network, given)];
   return [
     `Wrote the chain ${JSON.stringify(name)} to ${given.directory}.`,
     facts,
@@ -55,8 +57,13 @@ const isLocal = ({ validators }: NetworkSummary): boolean => validators.every(({
 const withCommands = (step: string, commands: readonly string[]): string =>
   [step, ...commands.map((line) => `   npx sealstone ${line}`)].join("\n");
 
+function installSteps({ optionalPackages }: NetworkSummary, { deploy }: Given): readonly string[] {
+  if (deploy !== undefined || optionalPackages.length === 0) return [];
+  return [withCommands("Install what its modules need, on each host:", [`install ${optionalPackages.join(" ")}`])];
+}
+
 function startSteps(network: NetworkSummary, { directory, deploy, application }: Given): readonly string[] {
-  if (deploy !== undefined) return [startAdvice(deploy, quoted(directory))];
+  if (deploy !== undefined) return [startAdvice(deploy, quoted(directory), network.optionalPackages)];
   const { validators } = network;
   const commands = validators.map(({ validator, host }) => {
     const path = (file: string): string =>

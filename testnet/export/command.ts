@@ -35,10 +35,10 @@ export async function runExport(args: readonly string[], modules: readonly Testn
   }
   const { options } = parsed;
   const output = createOutput({ json: options.json, stdout: process.stdout, stderr: process.stderr, nowMs: () => performance.now() });
-  const { directory, files, geneses, services } = await exportTestnet(options, modules);
+  const { directory, files, geneses, services, peers } = await exportTestnet(options, modules);
   const several = options.clusters && { chainIds: geneses.map(chainIdOf), services };
   const what = [`${several ? `${options.clusters} clusters of ` : ""}${options.validators} validators`, ...services].join(", ");
-  output.say(`${what} in ${options.directory}. Next: ${startAdvice(options.engine, options.directory)}`);
+  output.say(`${what} in ${options.directory}. Next: ${startAdvice(options.engine, options.directory, peers)}`);
   output.event({ type: "exported", engine: options.engine, directory, files, ...several });
   return EXIT_CODES.ok;
 }

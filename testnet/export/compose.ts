@@ -1,6 +1,7 @@
 /** Docker Compose: a folder for each machine, with a service for each of its validators. */
 
 import { stringify } from "yaml";
+import { imageCommentOf, imageOf } from "./image.ts";
 import {
   configurationOf,
   type Engine,
@@ -9,9 +10,11 @@ import {
   hostsOf,
   type NetworkParts,
   nameOfValidator,
+  type PlacedReporter,
   type PlacedService,
 } from "./parts.ts";
 import { folderOf, type PlacedValidator } from "./placement.ts";
+import { reporterArguments } from "./reporters.ts";
 
 /** The path inside the container. */
 const SETTINGS = "/etc/sealstone";
@@ -20,41 +23,57 @@ const STORE = "/var/lib/sealstone";
 export const composeFiles: Engine = (parts) => {
   const projects = hostsOf(parts).map((host) => {
     const own = parts.validators.filter((placed) => placed.host === host);
-    return { path: `${folderOf(host)}/compose.yaml`, text: stringify(composeOf(own, parts), { lineWidth: 0 }) };
+    return {
+      path: `${folderOf(host)}/compose.yaml`,
+      text: imageCommentOf(parts.peers) + stringify(composeOf(own, parts), { lineWidth: 0 }),
+    };
   });
   const paths = { genesis: "../genesis.json", keyFile: "keys.json", dataDirectory: STORE, rpcHost: "0.0.0.0" };
   return [...projects, ...hostFiles(parts, (placed) => configurationOf(placed, parts, paths))];
 };
 
-function composeOf(own: readonly PlacedValidator[], { usesIpv6, services = [] }: NetworkParts): unknown {
-  const commands = services.filter(({ nodes }) => own.includes(nodes[0])).map((service) => [service.name, commandOf(service)]);
+function composeOf(own: readonly PlacedValidator[], { usesIpv6, services = [], reporters = [], peers }: NetworkParts): unknown {
+  const image = imageOf(peers);
+  const reporting = reporters.filter(({ node }) => own.includes(node)).map((reporter) => [reporter.name, reporterOf(reporter, image)]);
+  const commands = services.filter(({ nodes }) => own.includes(nodes[0])).map((service) => [service.name, commandOf(service, image)]);
   return {
     name: "sealstone",
-    services: Object.fromEntries([...own.map((placed) => [nameOfValidator(placed), serviceOf(placed)]), ...commands]),
+    services: Object.fromEntries([...own.map((placed) => [nameOfValidator(placed), serviceOf(placed, image)]), ...commands, ...reporting]),
     volumes: Object.fromEntries(own.map((placed) => [nameOfValidator(placed), {}])),
     // Without it a container cannot dial an IPv6 address.
     ...(usesIpv6 ? { networks: { default: { enable_ipv6: true } } } : {}),
   };
 }
 
-function commandOf({ name, nodes, argumentsOf }: PlacedService): unknown {
-  const urls = nodes.map((placed) => `http://${nameOfValidator(placed)}:${placed.rpcPort}`);
+const urlOf = (placed: PlacedValidator): string => `http://${nameOfValidator(placed)}:${placed.rpcPort}`;
+
+function commandOf({ name, nodes, argumentsOf }: PlacedService, image: string): object {
+  return containerOf({ name, image, command: argumentsOf({ nodes: nodes.map(urlOf), seedFile: `${SETTINGS}/${name}/seed` }) });
+}
+
+function reporterOf({ name, node }: PlacedReporter, image: string): object {
+  const command = reporterArguments({ folder: `${SETTINGS}/${name}`, url: urlOf(node) });
+  return { ...containerOf({ name, image, command }), env_file: [{ path: `./${name}/environment`, required: false }] };
+}
+
+/** Runs a command of `sealstone`, which sees the folder `name` alone. */
+function containerOf({ name, image, command }: { readonly name: string; readonly image: string; readonly command: readonly string[] }) {
   return {
-    image: "sealstone",
+    image,
     entrypoint: ["node", "scripts/sealstone.ts"],
-    command: argumentsOf({ nodes: urls, seedFile: `${SETTINGS}/${name}/seed` }),
+    command,
     volumes: [`./${name}:${SETTINGS}/${name}:ro`],
     restart: "unless-stopped",
   };
 }
 
-function serviceOf(placed: PlacedValidator): unknown {
+function serviceOf(placed: PlacedValidator, image: string): unknown {
   const { port, rpcPort } = placed;
   const name = nameOfValidator(placed);
   const settings = `${SETTINGS}/${name}`;
   const look = `fetch("http://127.0.0.1:${rpcPort}/v1/status").then(({ ok }) => process.exit(ok ? 0 : 1), () => process.exit(1))`;
   return {
-    image: "sealstone",
+    image,
     command: ["--config", `${settings}/config.json`, "--passphrase-file", `${settings}/passphrase`],
     ports: [`${port}:${port}`, `127.0.0.1:${rpcPort}:${rpcPort}`],
     volumes: [`./${genesisFileOf(placed)}:${SETTINGS}/genesis.json:ro`, `./${name}:${settings}:ro`, `${name}:${STORE}`],

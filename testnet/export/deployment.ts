@@ -6,6 +6,7 @@ import { chmodSync, mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { KEY_FILE_COST_MIN } from "../../crypto/key_file.ts";
 import { CommandFailure, messageOf, systemCodeOf, usageFailure } from "../../node/command/failure.ts";
+import { peersOf } from "../../node/command/peers.ts";
 import { genesisToJson, type ValidatorJson } from "../../node/config/genesis_file.ts";
 import { keyFileText, newKeys } from "../../node/config/key_store.ts";
 import { loadBlsSuite } from "../../node/machine/bls_suite.ts";
@@ -14,11 +15,13 @@ import { LOST_AND_FOUND } from "../../storage/copying.ts";
 import type { Genesis } from "../../types/genesis.ts";
 import type { SignaturesChoice } from "../signatures_option.ts";
 import { composeFiles } from "./compose.ts";
+import { buildCommandOf } from "./image.ts";
 import { kubernetesFiles, serviceName } from "./kubernetes.ts";
 import type { Target } from "./options.ts";
 import { type Engine, type ExportedFile, jsonText, type PlacedService } from "./parts.ts";
 import { type PlacedValidator, perHostOf, placeValidators } from "./placement.ts";
 import { plainFiles } from "./plain.ts";
+import { placeReporters } from "./reporters.ts";
 import { systemdFiles } from "./systemd.ts";
 
 const ENGINES: Readonly<Record<Target["engine"], Engine>> = {
@@ -33,7 +36,7 @@ const PASSPHRASE_BYTES = 24;
 export interface NewNetwork {
   /** Called for each cluster. */
   readonly genesisOf: (validators: readonly ValidatorJson[]) => Promise<Genesis>;
-  /** The secrets of accounts, which belong to no host. */
+  /** The secrets of accounts, which belong to no host. Each folder `reporter-N/` among them also becomes a service. */
   readonly accountFiles: readonly Omit<ExportedFile, "isSecret">[];
   /** Each runs between cluster 0 and the cluster `peer`. */
   readonly services?: readonly (Omit<PlacedService, "nodes"> & { readonly peer: number })[];
@@ -49,6 +52,8 @@ export interface Deployment {
   readonly validators: readonly PlacedValidator[];
   /** The hosts' files, relative to the directory. */
   readonly files: readonly string[];
+  /** The names of the optional peer dependencies that its nodes need. */
+  readonly peers: readonly string[];
 }
 
 /** Throws CommandFailure. */
@@ -66,10 +71,14 @@ export async function writeDeployment(target: Target & SignaturesChoice, network
     ),
   );
   const firstOf = (cluster: number) => validators[cluster * target.validators] as PlacedValidator;
+  const peers = peersOf(geneses.flatMap(({ plan }) => plan?.modules ?? [])).map(({ name }) => name);
   const files = ENGINES[target.engine]({
     validators,
     geneses: geneses.map((genesis) => jsonText(genesisToJson(genesis))),
     services: services.map(({ peer, ...service }) => ({ ...service, nodes: [firstOf(0), firstOf(peer)] })),
+    // Without a supervisor, a reporter runs from its folder in the network's directory.
+    reporters: target.engine === "plain" ? [] : placeReporters(accountFiles, validators),
+    peers,
     keys: await Promise.all(secrets.map(({ keys, passphrase }) => keyFileText(keys, passphrase, { cost: KEY_FILE_COST_MIN }))),
     passphrases: secrets.map(({ passphrase }) => passphrase),
     source: target.source,
@@ -83,7 +92,7 @@ export async function writeDeployment(target: Target & SignaturesChoice, network
   } catch (cause) {
     throw new CommandFailure("environment", `${directory} cannot be written: ${messageOf(cause)}`, { cause });
   }
-  return { directory, genesis: geneses[0] as Genesis, geneses, validators, files: files.map(({ path }) => path) };
+  return { directory, genesis: geneses[0] as Genesis, geneses, validators, files: files.map(({ path }) => path), peers };
 }
 
 /** In Kubernetes a validator is reached by the name of its service. Elsewhere every cluster uses all hosts, with the next ports. */
@@ -117,11 +126,12 @@ function write(directory: string, { path, text, isSecret }: ExportedFile): void 
 }
 
 /** How to start the validators of an engine that supervises them. `shown` is the directory as the user names it. */
-export function startAdvice(engine: Exclude<Target["engine"], "plain">, shown: string): string {
-  const image = 'In a checkout of Sealstone, run "docker build -t sealstone -f testnet/export/Dockerfile ."';
+export function startAdvice(engine: Exclude<Target["engine"], "plain">, shown: string, peers: readonly string[] = []): string {
+  const image = `In a checkout of Sealstone, run "${buildCommandOf(peers)}"`;
+  const install = peers.length === 0 ? "" : ` and "npx node scripts/sealstone.ts install ${peers.join(" ")}"`;
   return {
     compose: `${image} and load the image on each host. Copy each host's folder there, and run "chown -R 1000 . && docker compose up -d" in it.`,
     k8s: `${image} and push the image to your cluster. Then run "kubectl apply -f ${shown}".`,
-    systemd: `Each host needs a checkout of Sealstone after "npm ci". Copy each host's folder to /etc/sealstone there, and run "systemctl enable --now /etc/sealstone/*.service".`,
+    systemd: `Each host needs a checkout of Sealstone after "npm ci"${install}. Copy each host's folder to /etc/sealstone there, and run "systemctl enable --now /etc/sealstone/*.service".`,
   }[engine];
 }

@@ -1,8 +1,18 @@
 /** Kubernetes: what all validators share, and a file for each validator, whose keys no other pod can read. */
 
 import { stringify } from "yaml";
-import { configurationOf, type Engine, type NetworkParts, nameOfValidator, type PlacedService, secretsOf } from "./parts.ts";
+import { imageCommentOf, imageOf } from "./image.ts";
+import {
+  configurationOf,
+  type Engine,
+  type NetworkParts,
+  nameOfValidator,
+  type PlacedReporter,
+  type PlacedService,
+  secretsOf,
+} from "./parts.ts";
 import { type PlacedValidator, prefixOf } from "./placement.ts";
+import { reporterArguments } from "./reporters.ts";
 
 const LABEL = "app.kubernetes.io/name";
 const OWN_LABEL = "app.kubernetes.io/instance";
@@ -27,16 +37,18 @@ const genesisName = (cluster: number | undefined): string => `sealstone-${prefix
 export const kubernetesFiles: Engine = (parts) => [
   {
     path: "network.yaml",
-    text: yamlText(parts.validators.flatMap(({ validator, cluster }) => (validator === 0 ? sharedObjects(cluster, parts) : []))),
+    text:
+      imageCommentOf(parts.peers) +
+      yamlText(parts.validators.flatMap(({ validator, cluster }) => (validator === 0 ? sharedObjects(cluster, parts) : []))),
   },
   ...parts.validators.map((placed) => ({
     path: `${nameOfValidator(placed)}.yaml`,
     text: yamlText(objectsOf(placed, parts)),
     isSecret: true as const,
   })),
-  ...(parts.services ?? []).map((service) => ({
-    path: `${service.name}.yaml`,
-    text: yamlText(commandObjects(service)),
+  ...[...(parts.services ?? []).map(serviceCommand), ...(parts.reporters ?? []).map(reporterCommand)].map((command) => ({
+    path: `${command.name}.yaml`,
+    text: yamlText(commandObjects(command, imageOf(parts.peers))),
     isSecret: true as const,
   })),
 ];
@@ -91,7 +103,7 @@ function objectsOf(placed: PlacedValidator, parts: NetworkParts): readonly unkno
         ...{ replicas: 1, serviceName: name, selector: { matchLabels: { [OWN_LABEL]: name } } },
         // Under the default, OrderedReady, a changed template replaces no pod that is not ready.
         podManagementPolicy: "Parallel",
-        template: { metadata: { labels }, spec: podOf(placed, name) },
+        template: { metadata: { labels }, spec: podOf(placed, { name, image: imageOf(parts.peers) }) },
         volumeClaimTemplates: [
           {
             metadata: { name: "store" },
@@ -103,7 +115,7 @@ function objectsOf(placed: PlacedValidator, parts: NetworkParts): readonly unkno
   ];
 }
 
-function podOf({ cluster, port, rpcPort }: PlacedValidator, name: string): unknown {
+function podOf({ cluster, port, rpcPort }: PlacedValidator, { name, image }: { readonly name: string; readonly image: string }): unknown {
   const sources = [{ configMap: { name: genesisName(cluster) } }, { configMap: { name } }];
   return {
     terminationGracePeriodSeconds: 30,
@@ -117,7 +129,7 @@ function podOf({ cluster, port, rpcPort }: PlacedValidator, name: string): unkno
     ],
     containers: [
       {
-        ...{ name: "validator", image: "sealstone", imagePullPolicy: "IfNotPresent" },
+        ...{ name: "validator", image, imagePullPolicy: "IfNotPresent" },
         args: ["--config", `${SETTINGS}/config.json`, "--passphrase-file", `${SECRETS}/passphrase`],
         ports: [
           { name: "p2p", containerPort: port },
@@ -140,15 +152,35 @@ function podOf({ cluster, port, rpcPort }: PlacedValidator, name: string): unkno
   };
 }
 
-function commandObjects({ name: own, seed, nodes, argumentsOf }: PlacedService): readonly unknown[] {
+/** A command of `sealstone` that keeps no data. */
+interface PodCommand {
+  readonly name: string;
+  readonly args: readonly string[];
+  /** The files in SECRETS. */
+  readonly secrets: Readonly<Record<string, string>>;
+  readonly envFrom?: readonly unknown[];
+}
+
+const urlOf = ({ host, rpcPort }: PlacedValidator): string => `http://${host}:${rpcPort}`;
+
+function serviceCommand({ name, seed, nodes, argumentsOf }: PlacedService): PodCommand {
+  return { name, args: argumentsOf({ nodes: nodes.map(urlOf), seedFile: `${SECRETS}/seed` }), secrets: { seed } };
+}
+
+function reporterCommand({ name, files, node }: PlacedReporter): PodCommand {
+  const envFrom = [{ secretRef: { name: `sealstone-${name}-environment`, optional: true } }];
+  return { name, args: reporterArguments({ folder: SECRETS, url: urlOf(node) }), secrets: files, envFrom };
+}
+
+function commandObjects({ name: own, secrets, ...command }: PodCommand, image: string): readonly unknown[] {
   const name = `sealstone-${own}`;
   const labels = { [OWN_LABEL]: name };
   const container = {
     name: own,
-    image: "sealstone",
+    image,
     imagePullPolicy: "IfNotPresent",
     command: ["node", "scripts/sealstone.ts"],
-    args: argumentsOf({ nodes: nodes.map(({ host, rpcPort }) => `http://${host}:${rpcPort}`), seedFile: `${SECRETS}/seed` }),
+    ...command,
     resources: { requests: { cpu: "100m", memory: "256Mi" } },
     volumeMounts: [{ name: "secrets", mountPath: SECRETS, readOnly: true }],
   };
@@ -157,7 +189,7 @@ function commandObjects({ name: own, seed, nodes, argumentsOf }: PlacedService):
   // Two pods with one account would take each other's nonces.
   const spec = { replicas: 1, strategy: { type: "Recreate" }, selector: { matchLabels: labels }, template };
   return [
-    { apiVersion: "v1", kind: "Secret", metadata: { name, labels: { ...labels } }, stringData: { seed } },
+    { apiVersion: "v1", kind: "Secret", metadata: { name, labels: { ...labels } }, stringData: secrets },
     { apiVersion: "apps/v1", kind: "Deployment", metadata: { name, labels: { ...labels } }, spec },
   ];
 }

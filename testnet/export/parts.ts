@@ -18,6 +18,18 @@ export interface NetworkParts extends SignaturesChoice {
   /** Whether machines reach each other over IPv6, which containers must enable. The peer port listens on IPv6 in any case. */
   readonly usesIpv6: boolean;
   readonly services?: readonly PlacedService[] | undefined;
+  readonly reporters?: readonly PlacedReporter[] | undefined;
+  /** The names of the optional peer dependencies that the validators need. */
+  readonly peers?: readonly string[] | undefined;
+}
+
+/** A price reporter. It keeps no data. */
+export interface PlacedReporter {
+  readonly name: string;
+  /** Texts by their names. All are secret, since a source's address or header may hold an API key. */
+  readonly files: Readonly<Record<string, string>>;
+  /** The validator whose RPC it uses, on the same machine. */
+  readonly node: PlacedValidator;
 }
 
 /** TN36: a command of `sealstone` that runs between two clusters, such as a relayer. It keeps no data. */
@@ -87,7 +99,10 @@ export function hostFiles(parts: NetworkParts, configOf: (placed: PlacedValidato
   const seeds = (parts.services ?? []).map(({ name, seed, nodes: [{ host }] }): ExportedFile => {
     return { path: `${folderOf(host)}/${name}/seed`, text: `${seed}\n`, isSecret: true };
   });
-  return [...shared, ...own, ...seeds];
+  const reporters = (parts.reporters ?? []).flatMap(({ name, files, node }) =>
+    Object.entries(files).map(([file, text]): ExportedFile => ({ path: `${folderOf(node.host)}/${name}/${file}`, text, isSecret: true })),
+  );
+  return [...shared, ...own, ...seeds, ...reporters];
 }
 
 export function secretsOf(placed: PlacedValidator, { validators, keys, passphrases }: NetworkParts) {

@@ -2,8 +2,18 @@
  *  and the service runs as a user that exists only while it does. */
 
 import { normalize } from "node:path/posix";
-import { configurationOf, type Engine, genesisFileOf, hostFiles, nameOfValidator, type PlacedService } from "./parts.ts";
-import { folderOf } from "./placement.ts";
+import {
+  configurationOf,
+  type Engine,
+  genesisFileOf,
+  hostFiles,
+  type NetworkParts,
+  nameOfValidator,
+  type PlacedReporter,
+  type PlacedService,
+} from "./parts.ts";
+import { folderOf, type PlacedValidator } from "./placement.ts";
+import { reporterArguments } from "./reporters.ts";
 
 /** The path on the machine. */
 const SETTINGS = "/etc/sealstone";
@@ -13,10 +23,13 @@ const HIDDEN_DIRECTORY = /^\/(home|root|run\/user|tmp|var\/tmp)(\/|$)/;
 export const systemdFiles: Engine = (parts) => {
   const units = parts.validators.map((placed) => {
     const name = nameOfValidator(placed);
-    return { path: `${folderOf(placed.host)}/${unitOf(name)}`, text: validatorUnit(name, parts.source) };
+    return { path: `${folderOf(placed.host)}/${unitOf(name)}`, text: validatorUnit(name, parts) };
   });
   const services = (parts.services ?? []).map((service) => {
     return { path: `${folderOf(service.nodes[0].host)}/${unitOf(service.name)}`, text: serviceUnit(service, parts.source) };
+  });
+  const reporters = (parts.reporters ?? []).map((reporter) => {
+    return { path: `${folderOf(reporter.node.host)}/${unitOf(reporter.name)}`, text: reporterUnit(reporter, parts.source) };
   });
   const files = hostFiles(parts, (placed) => {
     const name = nameOfValidator(placed);
@@ -27,7 +40,7 @@ export const systemdFiles: Engine = (parts) => {
       rpcHost: "127.0.0.1",
     });
   });
-  return [...units, ...services, ...files];
+  return [...units, ...services, ...reporters, ...files];
 };
 
 const unitOf = (name: string): string => `sealstone-${name}.service`;
@@ -37,9 +50,17 @@ const unitOf = (name: string): string => `sealstone-${name}.service`;
 const protectionOf = (source: string): string =>
   HIDDEN_DIRECTORY.test(normalize(source)) ? `ProtectHome=tmpfs\nBindReadOnlyPaths="${source}"` : "ProtectHome=yes";
 
+/** The sandbox cannot write to the checkout, so "+" installs as root. That is left out for a checkout in a user's directory, whose code root
+ *  must not run. With "-", a validator also starts while the registry is down, and says itself what it lacks. */
+function installationOf({ source, peers = [] }: NetworkParts): string {
+  if (peers.length === 0 || HIDDEN_DIRECTORY.test(normalize(source))) return "";
+  return `ExecStartPre=-+${source}/node_modules/.bin/node ${source}/scripts/sealstone.ts install ${peers.join(" ")}\nTimeoutStartSec=15min\n`;
+}
+
 /** Exit code 1 needs the operator, 129 must never restart automatically, and 2 restarts without limit. */
-function validatorUnit(name: string, source: string): string {
-  const lines = `ExecStart=${source}/node_modules/.bin/node --max-semi-space-size=8 scripts/validator.ts --config ${SETTINGS}/${name}/config.json --passphrase-file \${CREDENTIALS_DIRECTORY}/passphrase
+function validatorUnit(name: string, parts: NetworkParts): string {
+  const { source } = parts;
+  const lines = `${installationOf(parts)}ExecStart=${source}/node_modules/.bin/node --max-semi-space-size=8 scripts/validator.ts --config ${SETTINGS}/${name}/config.json --passphrase-file \${CREDENTIALS_DIRECTORY}/passphrase
 LoadCredential=keys.json:${SETTINGS}/${name}/keys.json
 LoadCredential=passphrase:${SETTINGS}/${name}/passphrase
 Restart=on-failure
@@ -53,12 +74,26 @@ LimitNOFILE=65536`;
   return unitText({ description: `validator ${name}`, lines, source });
 }
 
-/** It keeps no data, so a restart is always safe. */
+const urlOf = ({ rpcPort }: PlacedValidator): string => `http://127.0.0.1:${rpcPort}`;
+
 function serviceUnit({ name, nodes, argumentsOf }: PlacedService, source: string): string {
-  const urls = nodes.map(({ rpcPort }) => `http://127.0.0.1:${rpcPort}`);
-  const words = argumentsOf({ nodes: urls, seedFile: `/run/credentials/${unitOf(name)}/seed` });
+  const words = argumentsOf({ nodes: nodes.map(urlOf), seedFile: `/run/credentials/${unitOf(name)}/seed` });
+  return commandUnit({ name, source, words, settings: [credentialOf(name, "seed")] });
+}
+
+function reporterUnit({ name, files, node }: PlacedReporter, source: string): string {
+  const words = reporterArguments({ folder: `/run/credentials/${unitOf(name)}`, url: urlOf(node) });
+  const credentials = Object.keys(files).map((file) => credentialOf(name, file));
+  return commandUnit({ name, source, words, settings: [...credentials, `EnvironmentFile=-${SETTINGS}/${name}/environment`] });
+}
+
+const credentialOf = (name: string, file: string): string => `LoadCredential=${file}:${SETTINGS}/${name}/${file}`;
+
+/** Runs a command of `sealstone` that keeps no data, so a restart is always safe. */
+function commandUnit(given: Readonly<Record<"name" | "source", string> & Record<"words" | "settings", readonly string[]>>): string {
+  const { name, source, words, settings } = given;
   const lines = `ExecStart=${source}/node_modules/.bin/node scripts/sealstone.ts ${words.join(" ")}
-LoadCredential=seed:${SETTINGS}/${name}/seed
+${settings.join("\n")}
 Restart=always
 RestartSec=5
 DynamicUser=yes`;

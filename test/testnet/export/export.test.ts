@@ -4,9 +4,13 @@ import { mkdir, mkdtemp, readdir, readFile, rm, stat } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import t from "tap";
+import { validity } from "../../../modules/validity/api.ts";
 import { findRuntime, OWN_RUNTIME, PROJECT_ROOT, scriptArgs } from "../../../node/command/runtimes.ts";
+import { readGenesis } from "../../../node/config/genesis_file.ts";
 import { GATE_ENVIRONMENT } from "../../../scripts/gate/environment.ts";
 import { type ProcessResult, runProcess } from "../../../scripts/gate/processes.ts";
+import { writeDeployment } from "../../../testnet/export/deployment.ts";
+import { targetOf } from "../../../testnet/export/options.ts";
 import { KUBERNETES_PROGRAMS, startKubernetesApi } from "./kubernetes_api.ts";
 import { findProgram, needs } from "./programs.ts";
 
@@ -73,6 +77,34 @@ t.test("export compose: files that Docker Compose accepts, and configurations th
   t.match(stdout, '"validator": 1');
 });
 
+/** A network with a reporter and an optional peer. It borrows the genesis of the first export for Compose. */
+async function exportedVenue(engine: string, values: object): Promise<string> {
+  const genesis = await readGenesis(join(directory, "compose", "a.example", "genesis.json"));
+  const modules = [{ id: validity.id, version: 1, declaration: "ab".repeat(32), parameters: new Uint8Array(0) }];
+  const accountFiles = ["sources.json", "account.seed"].map((name) => ({ path: `reporter-1/${name}`, text: "{}\n" }));
+  const genesisOf = async () => ({ ...genesis, plan: { name: "venue", sequence: 0, height: 0, modules } });
+  return (await writeDeployment(targetOf(engine, join(directory, `venue-${engine}`), values), { genesisOf, accountFiles })).directory;
+}
+
+t.test("TN13: a network with a reporter and an optional peer: systemd and Docker Compose accept its files", async (t) => {
+  const hosts = "a.example";
+  const systemd = join(await exportedVenue("systemd", { hosts, source: PROJECT_ROOT }), hosts);
+  const compose = join(await exportedVenue("compose", { hosts }), hosts);
+  for (const folder of [systemd, compose]) t.equal((await stat(join(folder, "reporter-1", "account.seed"))).mode & 0o777, 0o600);
+  t.same(await readdir(join(await exportedVenue("plain", { hosts }), hosts)), ["genesis.json", "v0"]);
+  await t.test("systemd-analyze verify", needs("systemd-analyze"), async (t) => {
+    const result = await check("systemd-analyze", ["verify", "./sealstone-v0.service", "./sealstone-reporter-1.service"], systemd);
+    t.match(result, { exitCode: 0, stdout: /^$/, stderr: /^$/ });
+  });
+  await t.test("docker-compose config", needs("docker-compose"), async (t) => {
+    t.match(await check("docker-compose", ["config"], compose), {
+      exitCode: 0,
+      stdout: /reporter-1:.*image: sealstone:o1js/s,
+      stderr: /^$/,
+    });
+  });
+});
+
 /** It takes its time to start, and judges the same files on both runtimes. */
 const onceIfThere = OWN_RUNTIME === "node" ? needs(...KUBERNETES_PROGRAMS) : { skip: "judged on Node" };
 
@@ -81,7 +113,8 @@ t.test("export k8s: objects that Kubernetes accepts", onceIfThere, async (t) => 
   const api = await startKubernetesApi(await mkdtemp(join(directory, "api-")));
   t.teardown(() => api.stop());
   const files = ["network", "v0", "v3"].flatMap((name) => ["-f", join(path, `${name}.yaml`)]);
+  files.push("-f", join(await exportedVenue("k8s", {}), "reporter-1.yaml"));
   const { exitCode, stdout, stderr } = await api.kubectl("apply", "--dry-run=server", "--validate=strict", ...files);
   t.match({ exitCode, stderr }, { exitCode: 0, stderr: /^$/ });
-  t.equal(stdout.trim().split("\n").length, 10);
+  t.equal(stdout.trim().split("\n").length, 12);
 });

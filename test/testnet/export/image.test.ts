@@ -33,3 +33,7 @@ t.test("Dockerfile: runs no install script, and no package of a validator has on
     [],
   );
 });
+
+t.test("Dockerfile: installs the peers of its argument after the sources are there, and while it is root", async (t) => {
+  t.match(read("testnet/export/Dockerfile"), /^COPY \. \.$.*^ARG PEERS=""$.*sealstone\.ts install \$PEERS .*^USER node$/ms);
+});
