@@ -65,7 +65,7 @@ export async function withGas(
   );
   const canRepeat = isAllOrNone && !isSentOnce;
   let extra = 0;
-  if (isSealed) extra = canRepeat ? 0 : Math.max(0, gasIfWatched - gas);
+  if (isSealed) extra = Math.max(0, gasIfWatched - gas);
   else if (gasIfWatched > gas || (!canRepeat && operations.some(({ kind }) => isLongKind(kind)))) {
     const estimate = await estimateGas(request);
     extra = estimate.ok ? extraGasOf(estimate.value) : Math.max(0, gasIfWatched - gas);

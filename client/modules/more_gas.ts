@@ -13,6 +13,7 @@ import type { Session } from "./session.ts";
 /** How often the operations are sent again. */
 const REPEATS_MAX = 2;
 const FULL_BLOCKS_MAX = 8;
+const WAS_SEALED = "They were sealed and are public now, so they were not sent again. An open transaction gets its gas by itself.";
 
 interface Sending {
   readonly session: Session;
@@ -44,6 +45,8 @@ export async function sendWithGas(sending: Sending): Promise<OperationResult> {
     const needs = `The operations that failed need ${estimate.isComplete ? "" : "more than "}${estimate.gasNeeded} gas, and have ${estimate.gas}.`;
     const advice = `${needs} ${estimate.isComplete ? `Send them again with gasSlot(${extra}) as the last operation.` : "Split them."}`;
     const hasNoneRun = result.proven === "result" && undone.length === slots.length;
+    // Others could trade ahead of a content that is public now.
+    if (sending.wasSealed()) return Object.assign(result, { advice: `${advice} ${WAS_SEALED}` });
     if (!mayRepeat || !estimate.isComplete || !hasNoneRun || repeats === REPEATS_MAX) return Object.assign(result, { advice });
     sent = await sendUntilRun(sending, [...slots, gasSlot(extra)]);
     if (sent.type === "notSent") return Object.assign(result, { advice: `${advice} That was not possible (${sent.reason}).` });

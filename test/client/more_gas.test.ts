@@ -23,10 +23,10 @@ t.test("GW12: before sending, a node is asked only about open batches that may n
     ["no movement is recorded", payments(10), { quote: { ...quote, work: { perMovement: 0 } } }, [undefined, 0]],
     ["revision 0", payments(10), { quote: { weights: [] } }, [undefined, 0]],
     ["the caller's own gas slot", [...payments(10), gasSlot(5)], {}, [5, 0]],
-    ["a sealed batch that can be sent again", linked(payments(10)), { isSealed: true }, [undefined, 0]],
+    ["a sealed batch, which is never sent again", linked(payments(10)), { isSealed: true }, [27, 0]],
+    ["three sealed transfers", linked(payments(3)), { isSealed: true }, [undefined, 0]],
     ["a sealed batch of which a part could run", payments(10), { isSealed: true }, [27, 0]],
     ["a false quote", payments(10), { isSealed: true, quote: { ...quote, work: { perMovement: 2 ** 40 } } }, [65_535, 0]],
-    ["a sealed batch that is sent once", linked(payments(10)), { isSealed: true, isSentOnce: true }, [27, 0]],
   ];
   for (const [what, operations, how, wanted] of cases) {
     const asked = [];
@@ -43,6 +43,7 @@ t.test("GW12: operations are sent again only if it is proven that none of them r
     ["one ran", [executed([OK, EXCEEDED])], undefined, {}, [false, [2]]],
     ["the nonce is the caller's", [executed(failed)], undefined, { nonce: 7 }, [false, [2]]],
     ["the fee is the caller's", [executed(failed)], undefined, { fee: 9n }, [false, [2]]],
+    ["a sealed content is public now", [executed(failed), executed([OK, OK, OK])], undefined, { sealed: true }, [false, [2]]],
     ["proven afterwards", [executed(failed, "none"), executed([OK, OK, OK])], executed(failed), {}, [true, [2, 3]]],
     ["the node has lied", [executed(failed, "none"), executed([OK, OK, OK])], executed([OK, OK]), {}, [true, [2]]],
     ["only inclusion is proven", [executed(failed, "inclusion")], executed(failed, "inclusion"), {}, [false, [2]]],
@@ -53,7 +54,8 @@ t.test("GW12: operations are sent again only if it is proven that none of them r
     const nodes = { ask: (question) => question({ rpc: rpcOf([]), chain: { chainId: ID } }) };
     const session = { options: {}, signer: { id: ID }, nodes };
     const send = async ({ length }) => results[sent.push(length) - 1];
-    const result = await sendWithGas({ session, slots: linked(payments(2)), options, send, prove: async () => proven });
+    const [prove, wasSealed] = [async () => proven, () => options.sealed === true];
+    const result = await sendWithGas({ session, slots: linked(payments(2)), options, send, prove, wasSealed });
     t.same([result.ok, sent], wanted, what);
     if (!result.ok) t.match(result.advice, /need 40 gas, and have 10\. Send them again with gasSlot\(40\)/);
   }
