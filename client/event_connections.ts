@@ -48,7 +48,7 @@ export function openSocket(
       clearTimeout(silence);
       silence = setTimeout(end, SILENCE_MS_MAX);
       const events = read(data);
-      waiting.push(...(events ?? []));
+      for (const event of events ?? []) waiting.push(event);
       if (events === undefined || waiting.length > WAITING_MAX) end();
       else update.resolve();
     };

@@ -37,6 +37,7 @@ export const LINK_TIMES = {
 interface Order {
   readonly bytes: Uint8Array;
   readonly lane: Lane;
+  readonly startMs: number;
   readonly endMs: number;
   readonly signal: AbortSignal | undefined;
   readonly resolve: (outcome: LinkOutcome) => void;
@@ -58,6 +59,8 @@ interface Connection {
   openMax: number | undefined;
   nextNumber: number;
   receivedMs: number;
+  /** When the last result came. */
+  resultMs: number;
   outgoing: Uint8Array[];
   outgoingBytes: number;
 }
@@ -103,7 +106,7 @@ export class OrderLink {
     if (connection.openMax === undefined && nowMs >= this.#waitEndsMs) return undefined;
     const lane = bytes[0] !== OPEN_VERSION ? "sealed" : isUrgent === true ? "urgent" : "open";
     return new Promise((resolve) => {
-      const order = { bytes, lane, endMs: nowMs + patienceMs, signal, resolve, isSent: false, isSettled: false } as const;
+      const order = { bytes, lane, startMs: nowMs, endMs: nowMs + patienceMs, signal, resolve, isSent: false, isSettled: false } as const;
       this.#orders.add(order);
       connection.windows[lane].add(order);
       this.#sendDue(connection, lane, nowMs);
@@ -121,7 +124,7 @@ export class OrderLink {
       return undefined;
     }
     const windows = { open: new SendWindow<Order>(), sealed: new SendWindow<Order>(), urgent: new SendWindow<Order>() };
-    const counts = { openMax: undefined, nextNumber: 0, outgoing: [], outgoingBytes: 0 };
+    const counts = { openMax: undefined, nextNumber: 0, resultMs: 0, outgoing: [], outgoingBytes: 0 };
     const connection: Connection = { socket, windows, sent: new Map(), startMs: nowMs, receivedMs: nowMs, ...counts };
     socket.binaryType = "arraybuffer";
     socket.onmessage = ({ data }) => this.#read(connection, data);
@@ -189,6 +192,7 @@ export class OrderLink {
     if (order === undefined) return;
     connection.sent.delete(number);
     this.#pauseMs = 0;
+    if (type === RECORD_TYPES.result) connection.resultMs = connection.receivedMs;
     const window = connection.windows[order.lane];
     const refusal = type === RECORD_TYPES.refused ? refusalIn(view, record) : undefined;
     if (refusal !== undefined) order.isSent = false;
@@ -211,10 +215,16 @@ export class OrderLink {
     if (isOpen ? nowMs - connection.receivedMs > times.silenceMsMax : nowMs - connection.startMs > times.openingMsMax)
       return this.#fail(connection);
     const hasWaitEnded = !isOpen && nowMs >= (this.#waitEndsMs ?? 0);
+    let isStuck = false;
     for (const order of this.#orders) {
       if (hasWaitEnded || order.signal?.aborted === true) this.#resolve(order);
-      else if (nowMs >= order.endMs) this.#resolve(order, order.isSent ? LATE : UNSENT);
+      else if (nowMs >= order.endMs) {
+        isStuck ||= order.isSent && connection.resultMs < order.startMs;
+        this.#resolve(order, order.isSent ? LATE : UNSENT);
+      }
     }
+    // OL9: behind a gateway or a load balancer, only a new link reaches another node.
+    if (isStuck) return this.#fail(connection);
     for (const lane of LANES) {
       connection.windows[lane].prune();
       this.#sendDue(connection, lane, nowMs);

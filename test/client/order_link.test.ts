@@ -4,6 +4,7 @@ import { once } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
 import t, { type Test } from "tap";
 import { type WebSocket, WebSocketServer } from "ws";
+import { openEventLink } from "../../client/links/events.ts";
 import { createLinkRelay } from "../../client/links/gateway.ts";
 import { canJoin, createJoiner, statusOfPart } from "../../client/links/joining.ts";
 import { LINK_TIMES, OrderLink } from "../../client/links/order_link.ts";
@@ -82,7 +83,7 @@ t.test("OL9: a result ends a transaction; after anything else HTTP takes over, k
     record(5, u32(4), json({})),
   );
   ending.abort();
-  await sent[5];
+  await Promise.all([sent[0], sent[5]]);
   t.strictSame(await link.send(open(7), { patienceMs: 1 }), { type: "late" });
   sockets[0].terminate();
   const [first, second, ...others] = await Promise.all(sent);
@@ -94,6 +95,36 @@ t.test("OL9: a result ends a transaction; after anything else HTTP takes over, k
     ["inDoubt", "unsent", "inDoubt", "inDoubt", "inDoubt"],
   );
   t.equal(link.send(open(8), HOW), undefined, "a broken link is not opened at once");
+});
+
+t.test("OL9: a link that has brought no result while a transaction waited is closed, and one that has stays", async (t) => {
+  const { link, answer, got } = await startNode(t);
+  const first = link.send(open(0), HOW);
+  await got(1);
+  const late = link.send(open(1), { patienceMs: 200 });
+  answer(result(0));
+  await Promise.all([first, late]);
+  const waiting = link.send(open(2), { patienceMs: 2_000 });
+  t.ok(waiting, "the node works");
+  t.strictSame([await link.send(open(3), { patienceMs: 1 }), await waiting], [{ type: "late" }, { type: "inDoubt" }]);
+});
+
+t.test("OL12: a link for events ends when its node's height stands still, however long a message is", async (t) => {
+  const heights = (...list: number[]) => Buffer.concat(list.map((height) => record(8, u32(height), u32(0))));
+  async function seenOf(...messages: Buffer[]): Promise<number[]> {
+    const { url, server } = await startNode(t);
+    server.on("connection", (socket) => {
+      for (const message of messages) socket.send(message);
+      socket.close();
+    });
+    const seen = [];
+    for await (const { height } of openEventLink(url, 1, { account: CHAIN, types: ["fill"] }).events) seen.push(height);
+    return seen;
+  }
+  t.strictSame(await seenOf(...[5, 5, 5, 6, 6, 6, 6, 7].map((height) => heights(height))), [5, 5, 5, 6, 6, 6]);
+  const long = Buffer.alloc(12 * 200_000);
+  for (let at = 0; at < 200_000; at++) long.writeUInt32LE(at, long.writeUInt32LE(8 + 256 * 8, 12 * at));
+  t.equal((await seenOf(long)).length, 200_000);
 });
 
 t.test("OL10: a busy node gets the same bytes after its wait, no more than it has admitted, and cancels at once", async (t) => {

@@ -1,0 +1,71 @@
+/** Order links to a real validator in this process: its admission control, its full blocks, and the dashboard's way onto a link. */
+
+import { setImmediate } from "node:timers/promises";
+import t from "tap";
+import { createClient, createRpc, gasSlot, transfer } from "../../client/index.ts";
+import { accountFromSeed } from "../../client/keys.ts";
+import { createSender } from "../../client/sender.ts";
+import { perform } from "../../modules/markets/panel/trading.ts";
+import { FEE_ASSET } from "../../testnet/parameters.ts";
+import { toHex } from "../../types/bytes.ts";
+import { until } from "../released/local_nodes.ts";
+import { openLink } from "../support/link_client.ts";
+import { startShopChain } from "../support/shop_chain.ts";
+
+t.setTimeout(240_000);
+
+const { chainId, seeds, node } = await startShopChain(t, { revision: 1, accounts: 3 });
+const [payee, ...payers] = seeds.map(accountFromSeed);
+const rpc = createRpc({ baseUrl: node.rpcUrl, deadlineMs: 120_000 });
+const PATIENT = { chainId, deadlineMs: 120_000 };
+const PAY = transfer({ to: payee.id, asset: FEE_ASSET, amount: 1n });
+const paid = async () => (await rpc.account({ account: payee.id, asset: FEE_ASSET }, { nonces: 0 })).value.available;
+await until("it seals", async () => (await rpc.sealing()).value?.type === "live");
+
+async function counted(outcome: string): Promise<number> {
+  const metrics = await (await fetch(`${node.rpcUrl}/metrics`)).text();
+  return Number(new RegExp(`order_link_transactions_total{outcome="${outcome}"} (\\d+)`).exec(metrics)?.[1]);
+}
+
+t.test("OL9: an action of the dashboard takes the link", async (t) => {
+  const act = { type: "cancel", seed: toHex(seeds[1]), market: 1, id: 1 } as const;
+  // On a busy machine the link may open too late for the first one.
+  for (let attempt = 0; attempt < 5 && (await counted("executed")) === 0; attempt++) await perform(act, { rpc: { ...rpc }, chainId });
+  t.ok((await counted("executed")) > 0);
+});
+
+t.test("OL10: a burst that admission control refuses in part is executed over the link, each transaction once", async (t) => {
+  const [before, executed, sends] = [await paid(), await counted("executed"), []];
+  for (const account of payers) {
+    const sender = createSender({ rpc, account, ...PATIENT });
+    for (let count = 0; count < 100; count++) {
+      const transaction = await sender.prepare([PAY], { isSealed: true, expiresAfter: 1_000 });
+      sends.push(() => sender.follow(transaction, { via: rpc }));
+    }
+  }
+  // An idle node admits one request whole, so the rest comes in the following turns.
+  const sent = sends.splice(0, 120).map((send) => send());
+  while (sends.length > 0) sent.push(...(await setImmediate(sends.splice(0, 10))).map((send) => send()));
+  const results = await Promise.all(sent);
+  t.strictSame(new Set(results.map(({ status }) => status?.codeName)), new Set(["ok"]));
+  t.strictSame([(await paid()) - before, (await counted("executed")) - executed], [200n, 200]);
+  t.ok((await counted("refused")) > 0, "the node was busy");
+});
+
+t.test("GW18, OL8: blockFull comes over a link as over HTTP, and its sealed content is not signed again", async (t) => {
+  const client = createClient({ url: node.rpcUrl, account: payers[0], ...PATIENT, requestDeadlineMs: 120_000 });
+  const [signed, receipts, before] = [[], [], await paid()];
+  const how = { feeCap: 10n ** 9n, onSigned: (each) => signed.push(each) };
+  const send = () => client.send([PAY, gasSlot(40_000)], how).catch((error) => error.receipt ?? Promise.reject(error));
+  // A sealed lane has work for two of these.
+  for (let round = 0; round < 5 && receipts.every(({ ok }) => ok); round++) receipts.push(...(await Promise.all([send(), send(), send()])));
+  const full = receipts.find(({ ok }) => !ok);
+  t.match(full, { reason: "blockFull", proven: "result" });
+  t.strictSame(full.status, (await rpc.transaction(full.hash)).value);
+  t.strictSame([signed.length, Number((await paid()) - before)], [receipts.length, receipts.filter(({ ok }) => ok).length]);
+
+  const link = await openLink(`${node.rpcUrl}/v1/orders`);
+  link.send(signed.find(({ hash }) => hash === full.hash).bytes);
+  t.match(await link.take(1), [{ type: "result", height: full.height, codeName: "blockFull" }], "the same bytes get the same result");
+  link.socket.close();
+});
