@@ -16,6 +16,7 @@ import { KEEP_MUTANTS } from "./table_keeps.ts";
 import { LEDGER_MUTANTS } from "./table_ledger.ts";
 import { LINK_MUTANTS } from "./table_links.ts";
 import { OPENING_MUTANTS } from "./table_opening.ts";
+import { ORDER_LINK_MUTANTS } from "./table_order_links.ts";
 import { PERSISTENCE_MUTANTS } from "./table_persistence.ts";
 import { REPLICA_MUTANTS } from "./table_replica.ts";
 import { RESHARING_MUTANTS } from "./table_resharing.ts";
@@ -49,6 +50,7 @@ const OWN_MUTANTS: readonly Mutant[] = [
   ...OPENING_MUTANTS,
   ...BUILDER_MUTANTS,
   ...CLIENT_MUTANTS,
+  ...ORDER_LINK_MUTANTS,
   ...SLASHING_MUTANTS,
   ...EPOCH_MUTANTS,
   ...LINK_MUTANTS,
