@@ -7,6 +7,7 @@ import "./codecs.ts";
 import { bodyRootOf, hashTransaction } from "../crypto/hashes.ts";
 import { type BlockHeader, blockHeaderCodec, PLAIN_BLOCK } from "../types/blocks/block.ts";
 import type { AccountId, ChainId, Epoch, Height, StateRoot, TransactionHash } from "../types/ids.ts";
+import { NOT_FINAL_MESSAGE } from "../types/rpc/transactions.ts";
 import type { SealingKey } from "../types/sealing/sealing.ts";
 import { signedTransactionCodec, type TransactionPayload } from "../types/transactions/transaction.ts";
 import { certificateCodec } from "../types/votes/vote.ts";
@@ -296,7 +297,7 @@ function createChain(options: LightClientOptions & { readonly nowMs: () => numbe
     learn,
     async headHeader() {
       const status = await rpc.status();
-      return status.ok ? headerAt(status.value.finalHeight) : unanswered(status);
+      return status.ok ? asAwaited(await headerAt(status.value.finalHeight)) : unanswered(status);
     },
     async block(height) {
       const header = await headerAt(height);
@@ -323,7 +324,7 @@ function createTransactionProofs(rpc: LightClientOptions["rpc"], chain: Chain): 
     if (status.value.type !== "executed") return refuse("notFinal");
     const { height, lane } = status.value;
     if (lane === "bundle") return refuse("inBundle");
-    const proven = await chain.block(height);
+    const proven = asAwaited(await chain.block(height));
     if (!proven.ok) return proven;
     const index = proven.value.indexOf(hash);
     return index >= 0 ? { ...proven, value: { height, index } } : refuse("otherBody");
@@ -340,10 +341,12 @@ function createTransactionProofs(rpc: LightClientOptions["rpc"], chain: Chain): 
         const { height, ...codes } = proven.value;
         return { ...proven, value: { height: height as Height, codes } };
       }
-      const code = shown?.failure.type === "refused" ? shown.failure.code : undefined;
+      const { code, message } = shown?.failure.type === "refused" ? shown.failure : { code: undefined, message: undefined };
       if (code === "busy") return refuse("notCertified");
       if (shown !== undefined && code !== "notFound") return unanswered(shown);
       const proven = await place(hash);
+      // CL35: the node that was asked for the proof lags behind the one that has answered now.
+      if (proven.ok && message === NOT_FINAL_MESSAGE) return refuse("notCertified");
       return proven.ok ? { ...proven, value: { height: proven.value.height, codes: undefined } } : proven;
     },
     async content(hash) {
@@ -357,6 +360,12 @@ function createTransactionProofs(rpc: LightClientOptions["rpc"], chain: Chain): 
       return { ...proven, value: decoded.ok ? decoded.value.payload : undefined };
     },
   };
+}
+
+/** CL35: for a block that has just been reported as final. A node that lacks it is behind, since a pruned block has another code. */
+function asAwaited<Result extends object>(result: Result | Refusal): Result | Refusal {
+  const { failure } = result as { readonly failure?: RpcFailure };
+  return failure?.type === "refused" && failure.code === "notFound" ? refuse("notCertified") : result;
 }
 
 type Refusal = Extract<Proven<never>, { readonly ok: false }>;

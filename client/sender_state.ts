@@ -69,6 +69,7 @@ interface ChainState {
 }
 
 const nothingKept = <Value>(): Kept<Value> => ({ value: undefined, sinceMs: 0, asking: undefined });
+const NONE_RAN = { nonce: -1, height: 0, untilMs: 0 };
 const chainStates = new WeakMap<object, ChainState>();
 
 export function createSenderState(rpc: Pick<Rpc, "status" | "account" | "fees">, account: AccountId): SenderState {
@@ -78,6 +79,9 @@ export function createSenderState(rpc: Pick<Rpc, "status" | "account" | "fees">,
   /** The last nonce that this sender took, and the highest that is known to be used. */
   let [lastNonce, usedNonce] = [-1, -1];
   let sharedUntilMs = 0;
+  /** CL35: the highest nonce of recent results, and the height of the last one. A node that reports less lags. */
+  let ran = NONE_RAN;
+  const lastRan = (): typeof ran => (performance.now() < ran.untilMs ? ran : NONE_RAN);
 
   async function look(asset: number, { mayRemember }: { readonly mayRemember: boolean }): Promise<Answer<Seen>> {
     const limit = (ageMsMax: number): number => (mayRemember ? ageMsMax : 0);
@@ -91,7 +95,8 @@ export function createSenderState(rpc: Pick<Rpc, "status" | "account" | "fees">,
     ]);
     if (!status.ok) return status;
     if (!mine.ok) return mine;
-    const { finalHeight, hasDynamicFees } = status.value;
+    const { hasDynamicFees } = status.value;
+    const finalHeight = Math.max(status.value.finalHeight, lastRan().height) as Height;
     if (finalHeight > HEIGHT_MAX) return malformed(`the node reports the impossible height ${finalHeight}`);
     const quoteMs = chain.quote.value?.isFixed === true ? QUOTE_MS.fixed : limit(QUOTE_MS.dynamic);
     const prices = hasDynamicFees === true ? await get(chain.quote, quoteMs, () => rpc.fees()) : undefined;
@@ -103,7 +108,9 @@ export function createSenderState(rpc: Pick<Rpc, "status" | "account" | "fees">,
     read: (asset) => look(asset, { mayRemember: false }),
     recall: (asset) => look(asset, { mayRemember: performance.now() >= sharedUntilMs }),
     takeNonce({ own: { nonces }, isRemembered }, firstNonce) {
-      const window = nonces ?? { base: firstNonce, used: [] };
+      const shown = nonces ?? { base: firstNonce, used: [] };
+      const base = lastRan().nonce + 1;
+      const window = base > (shown.used.at(-1) ?? shown.base - 1) + 1 ? { base, used: [] } : shown;
       const nonce = isRemembered ? takeNonceAfter(account, { last: lastNonce, used: usedNonce }) : takeNonce(account, window);
       if (!isRemembered) usedNonce = window.used.at(-1) ?? window.base - 1;
       lastNonce = nonce ?? lastNonce;
@@ -117,7 +124,13 @@ export function createSenderState(rpc: Pick<Rpc, "status" | "account" | "fees">,
     },
     noteResult(result, nonce) {
       if (isNonceRefused(result)) sharedUntilMs = performance.now() + SHARED_MS;
-      if (result.type !== "executed" || !hasRun(result.status.code)) return state.forget();
+      if (result.type !== "executed" || !hasRun(result.status.code)) {
+        // Those results may have been false.
+        ran = NONE_RAN;
+        return state.forget();
+      }
+      const height = result.status.height > HEIGHT_MAX ? 0 : result.status.height;
+      ran = { nonce: Math.max(lastRan().nonce, nonce), height, untilMs: performance.now() + ACCOUNT_MS };
       usedNonce = Math.max(usedNonce, nonce);
       state.noteHeight(result.status.height);
     },

@@ -56,7 +56,7 @@ export async function isNonceTaken(query: NonceQuery): Promise<boolean> {
     }
     const receipt = other === undefined ? undefined : await light.receipt(other);
     if (receipt?.ok === true) return hasRun(receipt.value.codes?.code);
-    if (receipt !== undefined && receipt.reason !== "notCertified") return false;
+    if (receipt !== undefined && receipt.reason !== "notCertified" && receipt.reason !== "notFinal") return false;
     await new Promise((resolve) => setTimeout(resolve, SEARCH.pauseMs));
   }
   return false;

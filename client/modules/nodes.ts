@@ -54,6 +54,9 @@ const PAUSE_MS = { min: 20, max: 250 } as const;
 const QUESTIONS_MAX = 32;
 /** Failures that end by themselves as the chain goes on. */
 const PASSING: readonly string[] = ["behind", "notCertified", "generating", "replacedKey"] satisfies FailureReason[];
+/** CL35: these may last, or be those of one node that lags behind a load balancer. So they get a few more rounds. */
+const LAGGING: readonly string[] = ["stale", "wrongEpoch", "replacedValidators", "unknownSender"] satisfies FailureReason[];
+const LAGGING_ROUNDS_MAX = 3;
 
 export function createNodes(options: NodesOptions): Nodes {
   const endpoints = createEndpoints(options);
@@ -68,7 +71,7 @@ export function createNodes(options: NodesOptions): Nodes {
     prefer,
     async ask(question, signal) {
       const endMs = performance.now() + options.deadlineMs;
-      let hasReconnected = false;
+      let [hasReconnected, laggingRounds] = [false, 0];
       for (let pauseMs: number = PAUSE_MS.min; ; pauseMs = Math.min(2 * pauseMs, PAUSE_MS.max)) {
         const failures: Failure[] = [];
         const round = inOrder();
@@ -88,6 +91,8 @@ export function createNodes(options: NodesOptions): Nodes {
           hasReconnected = true;
           continue;
         }
+        const mayLag = passing === undefined && failures.some(({ reason }) => LAGGING.includes(reason));
+        if (mayLag && performance.now() < endMs && laggingRounds++ < LAGGING_ROUNDS_MAX) continue;
         if (passing === undefined || performance.now() >= endMs) return passing ?? mostInformative(failures, options.urls);
         // The next round begins with a node that answered.
         prefer(round[failures.indexOf(passing)] as Endpoint);

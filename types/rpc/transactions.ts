@@ -85,6 +85,9 @@ const pending = t.object({
 });
 const ordered = t.object({ hash, status: t.literal("ordered"), height, index });
 
+/** CL35: the message of a "notFound" that may pass. Released clients need that code, and released nodes send this text. */
+export const NOT_FINAL_MESSAGE = "this transaction is not final here";
+
 export const transactionRoute = defineRoute({
   method: "GET",
   path: "/v1/transactions/:hash",

@@ -10,6 +10,7 @@ import { receiptAt } from "../../../storage/indexes/receipt_positions.ts";
 import type { TransactionHash } from "../../../types/ids.ts";
 import { marketEventProofCodec, orderProofCodec, receiptProofCodec } from "../../../types/markets/market_proof.ts";
 import { marketEventRoute, orderProofRoute, receiptProofRoute } from "../../../types/markets/routes.ts";
+import { NOT_FINAL_MESSAGE } from "../../../types/rpc/transactions.ts";
 import { type EventPosition, type FastChoice, parseEventPosition } from "../../../types/rpc/values.ts";
 import { typedEventJson } from "./event_json.ts";
 import type { OrderName } from "./order_index.ts";
@@ -63,7 +64,7 @@ function proveReceipt(hash: TransactionHash, core: NodeCore, receipts: ReceiptHi
   const status = core.transaction(hash);
   const stored = status.status === "final" ? core.blockAt(status.height) : undefined;
   if (status.status !== "final" || stored?.operation === undefined)
-    return failureResponse(notFound("this transaction is not final here", "ask /v1/transactions/<hash> where it stands"));
+    return failureResponse(notFound(NOT_FINAL_MESSAGE, "ask /v1/transactions/<hash> where it stands"));
   if (certified === undefined || certified.frozen.height < status.height) return failureResponse(NOT_YET);
   // The receipt is found in the orders by identity, and a column makes a new object for each read.
   const operation = { ...stored.operation, receipts: stored.operation.receipts.slice() };

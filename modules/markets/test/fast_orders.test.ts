@@ -8,6 +8,7 @@ import { markets } from "../../../client/markets/index.ts";
 import { releaseNonce } from "../../../client/nonces.ts";
 import { loadSodiumSealer } from "../../../client/runtime_sealer.ts";
 import { nobleSealing, sealTransaction } from "../../../client/seal.ts";
+import { createSender } from "../../../client/sender.ts";
 import { DEFAULT_PARAMETERS } from "../../../node/config/genesis_file.ts";
 import { jsonOf, until } from "../../../test/released/local_nodes.ts";
 import { startShopChain } from "../../../test/support/shop_chain.ts";
@@ -67,13 +68,13 @@ t.test("CL28 CL31 CL32: buy: is sealed and proven without a heartbeat, has its f
 });
 
 /** As another program would: this one does not learn of the nonce. It is sealed, so that its proof needs no heartbeat. */
-async function useNextNonce(): Promise<void> {
-  const { nonces } = (await rpc.account({ account: alice.id, asset: FEE_ASSET }, { nonces: 0 })).value;
+async function useNextNonce(account = alice): Promise<void> {
+  const { nonces } = await jsonOf(node, `accounts/${account.id}?asset=${FEE_ASSET}`);
   const nonce = (nonces.used.at(-1) ?? nonces.base - 1) + 1;
   const { key } = (await rpc.sealing()).value.proof;
-  const terms = { account: alice, chainId, key, nonce, expiryHeight: 900, gasLimit: 3, fee: 10_000, operations: order("buy") };
+  const terms = { account, chainId, key, nonce, expiryHeight: 900, gasLimit: 3, fee: 10_000, operations: order("buy") };
   const { transaction } = sealTransaction(terms);
-  releaseNonce(alice.id, nonce);
+  releaseNonce(account.id, nonce);
   t.match(await submitAndFollow(rpc, transaction, FOLLOW), RAN);
 }
 
@@ -90,6 +91,16 @@ t.test("CL26: an order whose counted nonce another program has used runs once, w
   await useNextNonce();
   t.match(await client.send(order("buy"), { sealed: false, prove: false, onSigned }), { results: ["ok"] });
   t.strictSame([onSigned.calls.length, await openOrders()], [2, before + 5]);
+});
+
+t.test("CL26: a sealed order that a block has opened is not signed again", async (t) => {
+  const sender = createSender({ rpc: { ...rpc }, chainId, account: bob, deadlineMs: 60_000 });
+  const first = await sender.prepare(order("buy"), { isSealed: true });
+  const ran = await sender.follow(first, { via: rpc });
+  const draft = await sender.draft(order("buy"), { isSealed: true });
+  await useNextNonce(bob);
+  t.notOk(await draft.settle({ ...ran, status: { ...ran.status, code: 1, codeName: "nonceReplayed" } }));
+  t.ok(await draft.settle({ type: "dropped", refusal: { code: "nonceReplayed" } }), "although its nonce is proven to be taken");
 });
 
 t.test("CL26: a node that runs an order and says that its nonce was used gets no second one", async (t) => {
