@@ -67,13 +67,13 @@ t.test("OL2, OL3: each transaction gets one outcome under its number, and a bloc
   t.strictSame((await link.take(6))[1], { type: "refused", number: 1, ...BUSY, retryAfterMs: 70 });
   t.strictSame(requests, [6]);
   links.onDropped(hashTransaction(D), EXPIRED);
-  execute({ receipts: [receipt(A), receipt(B), receipt(C, 101, [0, 7]), receipt(E, 101, [128])], sealedCount: 1 });
+  execute({ receipts: [receipt(A), receipt(C, 101, [0, 7]), receipt(B), receipt(E, 101, [128])], sealedCount: 1 });
   const names = { codeName: "name101", operationCodeNames: ["name0", "name7"] };
   t.strictSame(await link.take(5), [
     { type: "dropped", number: 3, ...EXPIRED },
     { type: "result", number: 0, height: 2, position: 0, lane: 1, code: 0, codes: [0] },
     { type: "result", number: 5, height: 2, position: 0, lane: 1, code: 0, codes: [0] },
-    { type: "result", number: 2, height: 2, position: 1, lane: 0, code: 101, codes: [0, 7], ...names },
+    { type: "result", number: 2, height: 2, position: 0, lane: 0, code: 101, codes: [0, 7], ...names },
     { type: "result", number: 4, height: 2, position: 2, lane: 0, code: 101, codes: [128] },
   ]);
   link.send(C);
