@@ -4,6 +4,7 @@ import process from "node:process";
 import { MODULES } from "../modules/index.ts";
 import { EXIT_CODES } from "../node/command/failure.ts";
 import { createOutput } from "../node/command/output.ts";
+import { isForPeople } from "../node/command/result.ts";
 import { END_SIGNALS, INTERRUPTED_EXIT_CODE, runCommand } from "../node/command/run.ts";
 import { OWN_RUNTIME } from "../node/command/runtimes.ts";
 import { loadChoice } from "../simulator/modules/choice.ts";
@@ -46,10 +47,10 @@ async function main(args: readonly string[]): Promise<number> {
   }
 }
 
-/** Scripts get every scenario, as JSON or as text in a pipe. Only a terminal gets the short list. */
+/** Scripts get every scenario, as JSON or as text in a pipe. Only a terminal or `--text` gets the short list. */
 function printList(scenarios: readonly ListedScenario[], { json, all }: { readonly json: boolean; readonly all: boolean }): void {
   const output = createOutput({ json, stdout: process.stdout, stderr: process.stderr, nowMs: () => performance.now() });
-  output.say(describeList(scenarios, { all: all || process.stdout.isTTY !== true }));
+  output.say(describeList(scenarios, { all: all || !isForPeople() }));
   output.event({ type: "list", scenarios });
 }
 

@@ -2,9 +2,10 @@
  *  of it. */
 
 import process from "node:process";
-import { EXIT_CODES } from "../node/command/failure.ts";
-import { asksForHelp, helpOf, integerOf, readOptions } from "../node/command/options.ts";
+import { EXIT_CODES, usageFailure } from "../node/command/failure.ts";
+import { asksForHelp, helpOf, readOptions } from "../node/command/options.ts";
 import { runCommand } from "../node/command/run.ts";
+import { NODE_VERSION_MIN } from "../node/command/versions.ts";
 import { loadPage } from "../node/dashboard/files.ts";
 import { buildPackage, isOwnCheckout } from "./package/build.ts";
 import { checkPackage } from "./package/check.ts";
@@ -13,14 +14,18 @@ import { providePrebuild } from "./package/prebuild.ts";
 const OPTIONS = {
   "for-install": { type: "boolean", about: "only where npm prepares a copy of its own, as for an install from a git address" },
   check: { type: "boolean", about: "packs it as well, installs it into an empty folder and runs a testnet there" },
-  node: { type: "string", value: "MAJOR", about: "with --check: installs this version of Node there, and runs on it" },
+  node: {
+    type: "string",
+    value: "VERSION",
+    about: `with --check: the version of Node to install and run it on (default: ${NODE_VERSION_MIN}, the lowest)`,
+  },
   help: { type: "boolean", short: "h", about: "this text" },
 } as const;
 
 const USAGE = helpOf(OPTIONS, {
   usage: "npm run package -- [options]        (with Deno: deno task package [options])",
   about: "Builds dist/, from which npm makes the package.",
-  examples: ["npm run package -- --check", "npm run package -- --check --node 24"],
+  examples: ["npm run package -- --check", "npm run package -- --check --node 26"],
 });
 
 async function main(args: readonly string[]): Promise<number> {
@@ -35,9 +40,11 @@ async function main(args: readonly string[]): Promise<number> {
     await providePrebuild();
     return EXIT_CODES.ok;
   }
-  const nodeMajor = options.node === undefined ? undefined : integerOf(options.node, { name: "--node", min: 24, max: 99, fallback: 0 });
+  const { node = NODE_VERSION_MIN } = options;
+  if (!/^\d+(\.\d+){0,2}$/.test(node))
+    throw usageFailure(`--node must be a version such as 26 or ${NODE_VERSION_MIN}, not ${JSON.stringify(node)}`);
   await buildPackage();
-  if (options.check === true) await checkPackage(nodeMajor);
+  if (options.check === true) await checkPackage(node);
   return EXIT_CODES.ok;
 }
 

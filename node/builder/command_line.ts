@@ -6,8 +6,8 @@ import { ed25519PublicKeyOf } from "../../crypto/ed25519_sodium.ts";
 import { chainIdOf } from "../../crypto/hashes.ts";
 import { toHex } from "../../types/bytes.ts";
 import { CommandFailure, EXIT_CODES, reportFailure } from "../command/failure.ts";
-import { asksForHelp, helpOf, JSON_OPTION, readOptions, required } from "../command/options.ts";
-import { type JsonChoice, printResult } from "../command/result.ts";
+import { asksForHelp, helpOf, JSON_OPTION, readOptions, required, TEXT_OPTION } from "../command/options.ts";
+import { chooseFormat, type JsonChoice, printResult } from "../command/result.ts";
 import { type BuilderConfig, type NodeConfig, readConfig } from "../config/config.ts";
 import { readGenesis } from "../config/genesis_file.ts";
 import { builderAccountOf } from "../config/identity.ts";
@@ -34,6 +34,7 @@ export const RUN_OPTIONS = {
   application: APPLICATION_OPTION,
   check: VALIDATOR_OPTIONS.check,
   json: VALIDATOR_OPTIONS.json,
+  text: VALIDATOR_OPTIONS.text,
 } as const;
 
 const { weight: _, ...KEYGEN_OPTIONS } = VALIDATOR_KEYGEN_OPTIONS;
@@ -50,6 +51,7 @@ export const REGISTRATION_OPTIONS = {
   rpc: { type: "string", value: "URL", about: "any node of the chain (default: the builder's own RPC)" },
   "passphrase-file": RUN_OPTIONS["passphrase-file"],
   json: JSON_OPTION,
+  text: TEXT_OPTION,
 } as const;
 
 const REGISTRATION_COMMANDS = ["register", "unbond", "withdraw"];
@@ -118,6 +120,7 @@ export async function readBuilderConfig(file: string, warn?: Warn): Promise<Buil
 
 async function run(arguments_: readonly string[], builtIn: readonly NodeModuleEntry[]): Promise<number> {
   const values = readOptions(arguments_, RUN_OPTIONS, COMMANDS);
+  chooseFormat(values);
   const configFile = required(values.config, "--config FILE");
   const passphraseFile = values["passphrase-file"];
   const warnings: string[] = [];
@@ -184,6 +187,7 @@ function peerWarnings({ peers }: NodeConfig, validatorCount: number): readonly s
 
 async function keygen(arguments_: readonly string[]): Promise<number> {
   const values = readOptions(arguments_, KEYGEN_OPTIONS);
+  chooseFormat(values);
   const path = required(values.out, "--out FILE");
   const cost = keyFileCostOf(values.cost);
   const passphrase = await readPassphrase("SEALSTONE_PASSPHRASE", values["passphrase-file"]);

@@ -28,6 +28,7 @@ export type OptionValues<Table extends OptionTable> = {
 };
 
 export const JSON_OPTION = { type: "boolean", about: "print JSON" } as const;
+export const TEXT_OPTION = { type: "boolean", about: "print text as on a terminal, also into a pipe" } as const;
 
 /** A help flag wins over everything else on the line, including the command. */
 export const asksForHelp = (args: readonly string[]): boolean => args.includes("--help") || args.includes("-h");

@@ -1,7 +1,7 @@
 /** Prints a command's result: text for people, or JSON for programs. */
 
 import process from "node:process";
-import { escapeControls } from "./failure.ts";
+import { escapeControls, usageFailure } from "./failure.ts";
 import type { TextStream } from "./output.ts";
 
 /** The part of a command's parsed options that selects the format. */
@@ -12,13 +12,25 @@ export interface JsonChoice {
 export interface ResultFormat extends JsonChoice {
   /** The text for people, without a final line feed. Default: `describeValue` of the result. */
   readonly text?: string | undefined;
-  /** What a pipe or a file gets without `--json`. The default is JSON, which scripts rely on wherever a release printed it. */
+  /** What a pipe or a file gets without `--json` or `--text`. The default is JSON, which scripts rely on wherever a release printed it. */
   readonly pipe?: "json" | "text";
 }
 
-/** Prints JSON with `--json`, text on a terminal, and otherwise what `pipe` says. Amounts in JSON are decimal strings. */
+/** A process runs one command at a time, so its `--text` holds for all that it prints. */
+let hasTextOption = false;
+
+/** Call it with a command's options before it runs. Throws CommandFailure "usage". */
+export function chooseFormat({ json, text }: JsonChoice & { readonly text?: boolean | undefined }): void {
+  if (json === true && text === true) throw usageFailure("--json and --text exclude each other");
+  hasTextOption = text === true;
+}
+
+/** Whether a person reads the stream: it is a terminal, or the command has `--text`. */
+export const isForPeople = (stream: TextStream = process.stdout): boolean => hasTextOption || stream.isTTY === true;
+
+/** Prints JSON with `--json`, text on a terminal or with `--text`, and otherwise what `pipe` says. Amounts in JSON are decimal strings. */
 export function printResult(value: unknown, format: ResultFormat, stream: TextStream = process.stdout): void {
-  const isText = format.json !== true && (stream.isTTY === true || format.pipe === "text");
+  const isText = format.json !== true && (isForPeople(stream) || format.pipe === "text");
   stream.write(escapeControls(`${isText ? (format.text ?? describeValue(value)) : jsonOf(value)}\n`));
 }
 

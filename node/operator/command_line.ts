@@ -9,8 +9,17 @@ import { revisionOf } from "../../crypto/planned_revision.ts";
 import { LATEST_REVISION } from "../../types/revisions.ts";
 import { CommandFailure, EXIT_CODES, reportFailure } from "../command/failure.ts";
 import { FINALITY_OPTION, finalityChoiceOf } from "../command/finality_option.ts";
-import { asksForHelp, helpOf, integerOf, JSON_OPTION, readOptions, readOptionsAndWords, required } from "../command/options.ts";
-import { printResult } from "../command/result.ts";
+import {
+  asksForHelp,
+  helpOf,
+  integerOf,
+  JSON_OPTION,
+  readOptions,
+  readOptionsAndWords,
+  required,
+  TEXT_OPTION,
+} from "../command/options.ts";
+import { chooseFormat, printResult } from "../command/result.ts";
 import { REVISION_OPTION, revisionChoiceOf } from "../command/revision_option.ts";
 import { readConfig } from "../config/config.ts";
 import type { ValidatorJson } from "../config/genesis_file.ts";
@@ -50,6 +59,7 @@ export const RUN_OPTIONS = {
       "sign again after the data directory was emptied or restored; use it for one start, and only if no other process has this key. Signing resumes once the chain is final beyond the views that the other validators report",
   },
   json: { type: "boolean", about: "with --check: print JSON" },
+  text: { ...TEXT_OPTION, about: `with --check: ${TEXT_OPTION.about}` },
 } as const;
 
 export const KEYGEN_OPTIONS = {
@@ -66,6 +76,7 @@ export const KEYGEN_OPTIONS = {
     about: `scrypt cost, ${KEY_FILE_COST_MIN} to ${KEY_FILE_COST_MAX}; each step doubles the work of guessing the passphrase (default: ${KEY_FILE_COST_DEFAULT})`,
   },
   json: JSON_OPTION,
+  text: TEXT_OPTION,
 } as const;
 
 export const GENESIS_OPTIONS = {
@@ -89,6 +100,7 @@ export const GENESIS_OPTIONS = {
     about: "instead of --template: the configuration of a stopped node, whose state the new chain starts with",
   },
   json: JSON_OPTION,
+  text: TEXT_OPTION,
 } as const;
 
 /** The issuer of the fee asset can make any amount of it, and a genesis cannot be changed, so nobody gets that role by default. */
@@ -162,6 +174,7 @@ export async function runCommandLine(arguments_: readonly string[], options: Com
 
 async function run(arguments_: readonly string[], { modules: builtIn, ...parts }: CommandLineOptions): Promise<number> {
   const values = readOptions(arguments_, RUN_OPTIONS, COMMANDS);
+  chooseFormat(values);
   const configFile = required(values.config, "--config FILE");
   const passphraseFile = values["passphrase-file"];
   const modules = await withApplication(builtIn, values.application);
@@ -189,6 +202,7 @@ export const keyFileCostOf = (text: string | undefined): number =>
 
 async function keygen(arguments_: readonly string[]): Promise<number> {
   const values = readOptions(arguments_, KEYGEN_OPTIONS);
+  chooseFormat(values);
   const path = required(values.out, "--out FILE");
   const cost = keyFileCostOf(values.cost);
   const weight = integerOf(values.weight, { name: "--weight", fallback: 1, min: 1, max: 2 ** 32 - 1 });
@@ -204,6 +218,7 @@ async function keygen(arguments_: readonly string[]): Promise<number> {
 
 async function makeGenesis(arguments_: readonly string[], builtIn: Modules): Promise<number> {
   const { values, words } = readOptionsAndWords(arguments_, GENESIS_OPTIONS);
+  chooseFormat(values);
   const path = required(values.out, "--out FILE");
   const name = required(values.name, "--name NAME");
   const chosen = { ...finalityChoiceOf(values), ...revisionChoiceOf(values) };

@@ -13,7 +13,7 @@ import { readSigner } from "../../node/cli/testnet_account.ts";
 import { CommandFailure, usageFailure } from "../../node/command/failure.ts";
 import { HELP_GROUPS } from "../../node/command/help_groups.ts";
 import { asksForHelp } from "../../node/command/options.ts";
-import { formatTable, type JsonChoice, printResult } from "../../node/command/result.ts";
+import { chooseFormat, formatTable, type JsonChoice, printResult } from "../../node/command/result.ts";
 import type { Named } from "../../types/modules/declaration.ts";
 import { declarationFromJson } from "../../types/modules/declaration_json.ts";
 import { LEGACY_ID_MAX } from "../../types/modules/limits.ts";
@@ -28,13 +28,19 @@ export function addModule(program: Command, ending: Ending): void {
   withTrustOptions(program.command("module"))
     .helpGroup(HELP_GROUPS.chain)
     .summary("list the chain's modules, and call them")
-    .description("List the chain's modules, send their operations, read their tables and events, and run their queries.")
-    .usage("list | MODULE [OPERATION | TABLE | QUERY | events] [options]")
+    .description(
+      "List the chain's modules, send their operations, read their tables and events, and run their queries. With --text, a pipe gets what a terminal gets.",
+    )
+    .usage("[--text] list | MODULE [OPERATION | TABLE | QUERY | events] [options]")
     .argument("[words...]", "`sealstone module MODULE --help` shows what an active module offers")
     // The flags of a module, and its help, are known only when the node has answered.
     .allowUnknownOption()
     .helpOption(false)
-    .action(async ([name, ...words]: readonly string[], options: ModuleOptions, command: Command) => {
+    .action(async (given: readonly string[], options: ModuleOptions, command: Command) => {
+      // Behind a module's name, `--text` belongs to a field of that name if there is one.
+      const [name, ...words] = given.filter((word, at) => word !== "--text" || (at > 0 && given[0] !== "list"));
+      const hasText = given[0] === "--text" || (name === "list" && given.includes("--text"));
+      chooseFormat({ json: options.json, text: hasText });
       if (name === undefined || ["--help", "-h", "help"].includes(name) || (name === "list" && asksForHelp(words)))
         return command.outputHelp();
       if (name.startsWith("-") || (name === "list" && words.length > 0))

@@ -8,7 +8,8 @@ import type { Ending } from "../../node/cli/commands.ts";
 import { warn } from "../../node/cli/outcome.ts";
 import { fromOption } from "../../node/cli/testnet_account.ts";
 import { EXIT_CODES, usageFailure } from "../../node/command/failure.ts";
-import { type JsonChoice, printResult } from "../../node/command/result.ts";
+import { TEXT_OPTION } from "../../node/command/options.ts";
+import { chooseFormat, type JsonChoice, printResult } from "../../node/command/result.ts";
 import { toHex } from "../../types/bytes.ts";
 import type { Fields, Layout, ModuleApi, Named, TableApi, Values } from "../../types/modules/declaration.ts";
 import type { Maturity } from "../../types/modules/maturity.ts";
@@ -45,9 +46,18 @@ export function addMembers(parent: Command, session: ModuleSession, ending: Endi
       print(session, { height, output: value });
     });
   }
-  if (Object.keys(api.events).length === 0) return;
-  const events = parent.command("events").description(`events, newest first: ${namesOf(api.events)}`);
-  for (const event of Object.values(api.events)) addEvent(events, event, session);
+  if (Object.keys(api.events).length > 0) {
+    const events = parent.command("events").description(`events, newest first: ${namesOf(api.events)}`);
+    for (const event of Object.values(api.events)) addEvent(events, event, session);
+  }
+  addTextOption(parent, session);
+}
+
+/** A field with the name `text` keeps its flag. */
+function addTextOption(command: Command, { json }: JsonChoice): void {
+  for (const each of command.commands) addTextOption(each, { json });
+  if (command.commands.length > 0 || command.options.some(({ long }) => long === "--text")) return;
+  command.option("--text", TEXT_OPTION.about).on("option:text", () => chooseFormat({ json, text: true }));
 }
 
 function addOperation(

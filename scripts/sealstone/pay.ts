@@ -5,6 +5,7 @@ import type { Command } from "commander";
 import type { Receipt } from "../../client/index.ts";
 import { type PacketChoice, withPacketOptions } from "../../modules/bridges/commands/options.ts";
 import { payOverBridge } from "../../modules/bridges/commands/packets.ts";
+import { amountFieldsOf } from "../../node/cli/amount_fields.ts";
 import { clientOf, executed, orFail, printable, withTrustOptions } from "../../node/cli/client.ts";
 import type { Ending } from "../../node/cli/commands.ts";
 import { warn } from "../../node/cli/outcome.ts";
@@ -72,7 +73,8 @@ async function pay(
     rejected: "liveness",
   });
   const text = `${error === undefined ? "Paid" : "Failed to pay"} ${what} to ${to}\n${describeReceipt(receipt)}`;
-  printResult({ ...receipt.status, hash: receipt.hash, proven: receipt.proven }, { json: options.json, text });
+  const payment = { to, ...(await amountFieldsOf(client, amount, asset)), reference: reference ?? null };
+  printResult({ ...receipt.status, hash: receipt.hash, proven: receipt.proven, ...payment }, { json: options.json, text });
   if (error === undefined) return EXIT_CODES.ok;
   warn(printable(error.message));
   if (error.reason === "payeeNotFound") warn("If --to is right, --open does that.");

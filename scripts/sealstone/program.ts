@@ -1,13 +1,15 @@
 /** The small commands of `sealstone`: an account's keys, payments, questions to a node, and the commands of modules. */
 
 import tab from "@bomb.sh/tab/commander";
-import { Command, CommanderError, Help, type Option } from "commander";
+import { Command, CommanderError, Help, Option } from "commander";
 import { MODULES } from "../../modules/index.ts";
 import { type Ending, loadCommands, type ModuleCommands } from "../../node/cli/commands.ts";
 import { findNode } from "../../node/cli/node_option.ts";
 import { EXIT_CODES } from "../../node/command/failure.ts";
 import { HELP_GROUPS } from "../../node/command/help_groups.ts";
-import { type OptionTable, withOptions, withoutPasswords } from "../../node/command/options.ts";
+import { type OptionTable, TEXT_OPTION, withOptions, withoutPasswords } from "../../node/command/options.ts";
+import { manualPath } from "../../node/command/paths.ts";
+import { chooseFormat } from "../../node/command/result.ts";
 import { softwareVersion } from "../../node/rpc/software.ts";
 import { addBalance } from "./balance.ts";
 import { addCheckpoint } from "./checkpoint.ts";
@@ -33,6 +35,7 @@ export async function runProgram(args: readonly string[]): Promise<number> {
   const options = args[0] === "complete" ? await Promise.all(LARGE_COMMANDS.map((command) => command.options())) : [];
   try {
     await createProgram(ending, options, await loadCommands(MODULES))
+      .hook("preAction", (_, command) => chooseFormat(command.opts()))
       .hook("preAction", (_, command) => findNode(command))
       .parseAsync(args.length === 0 ? ["--help"] : [...args], { from: "user" });
   } catch (error) {
@@ -79,6 +82,7 @@ export function createProgram(ending: Ending, options: readonly OptionTable[], m
   addFix(program, ending);
   program.commandsGroup(HELP_GROUPS.other).helpCommand("help [command]", "show the help of a command");
   addWhatAllHave(program, Object.assign({}, EXAMPLES, ...modules.map(({ examples }) => examples)));
+  program.addHelpText("after", `\nThe manual: ${manualPath("index.md")}.`);
   // In a shell's start file: source <(sealstone complete bash).
   tab(program);
   program.commands.at(-1)?.description("print a completion script for bash, zsh, fish or powershell");
@@ -98,12 +102,25 @@ function hidePasswords(command: Command): void {
   for (const each of command.commands) hidePasswords(each);
 }
 
-/** Adds `--json` to every command, and its examples. */
+/** Beside those with `--raw`, these print something else in a pipe than on a terminal. */
+const SWITCHING = ["checkpoint", "keys", "pay", "query", "store", "upgrade", "why"];
+
+/** The other commands always print text. They take the option too, without listing it. */
+function addTextOption(command: Command): void {
+  const isListed = command.options.some(({ long }) => long === "--raw") || SWITCHING.includes(topOf(command).name());
+  command.addOption(new Option("--text", TEXT_OPTION.about).conflicts("raw").hideHelp(!isListed));
+}
+
+const topOf = (command: Command): Command => (command.parent?.parent == null ? command : topOf(command.parent));
+
+/** Adds `--json` and `--text` to every command, and its examples. */
 function addWhatAllHave(command: Command, byName: typeof EXAMPLES): void {
   if (LARGE_COMMANDS.some(({ name }) => name === command.name()) && command.parent?.parent === null) return;
   const examples = byName[`${command.parent?.name()} ${command.name()}`] ?? byName[command.name()];
   if (examples !== undefined) command.addHelpText("after", `\nExamples:\n${examples.map((line) => `  sealstone ${line}`).join("\n")}`);
   const lacksJson = command.commands.length === 0 && !command.options.some(({ long }) => long === "--json");
   if (lacksJson) command.option("--json", "print JSON");
+  // `module` reads it itself, because a module's field may have that name.
+  if (command.commands.length === 0 && topOf(command).name() !== "module") addTextOption(command);
   for (const each of command.commands) addWhatAllHave(each, byName);
 }

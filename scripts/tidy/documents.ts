@@ -1,9 +1,10 @@
 /** Rules about documents: every folder of code opens with a README, every relative link leads to a file of the project and to a heading
  *  there, prose ends at 100 columns, and the rules of each SPEC.md have ids that are unique in the project and named in code and in titles of tests. */
 
-import { existsSync } from "node:fs";
+import { existsSync, readFileSync, statSync } from "node:fs";
 import { join, posix } from "node:path";
 import ts from "typescript";
+import { isShipped } from "../package/links.ts";
 import { type Finding, folderOf, type MarkdownFile, type Project, type SourceFile, walk } from "./project.ts";
 
 const SPECIFICATION = "SPEC.md";
@@ -46,8 +47,19 @@ function brokenLink(project: Project, from: string, target: string): string | un
   const resolved = path === "" ? from : posix.join(posix.dirname(from), path);
   if (resolved.startsWith("..")) return "leads out of the project";
   if (!existsSync(join(project.root, resolved))) return "leads nowhere";
+  if (isOutsideOfPackage(project, { from, to: resolved })) return "leads to a file that the package lacks: name it without a link";
   const document = project.documents.find((each) => each.path === resolved);
   return document === undefined || anchor === undefined || hasAnchor(document, anchor) ? undefined : "names no heading there";
+}
+
+/** A folder counts as shipped if a source in it would be. */
+function isOutsideOfPackage({ root }: Project, { from, to }: { readonly from: string; readonly to: string }): boolean {
+  const manifest = join(root, "package.json");
+  const { files } = (existsSync(manifest) ? JSON.parse(readFileSync(manifest, "utf8")) : {}) as { readonly files?: readonly string[] };
+  if (files === undefined || !isShipped(from, files)) return false;
+  return !(statSync(join(root, to)).isDirectory() ? ["index.ts", "index.md"].map((name) => posix.join(to, name)) : [to]).some((path) =>
+    isShipped(path, files),
+  );
 }
 
 /** GitHub's names of headings: lower case, without punctuation, hyphens for spaces. */

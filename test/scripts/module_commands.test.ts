@@ -67,6 +67,29 @@ t.test("module: sends operations, and reads tables, queries and events", async (
   t.hasStrict((await shop("events", "offered", "--item", "tea")).json.events, [{ transaction: sent.json.hash, fields: { price: "12" } }]);
 });
 
+t.test("pay: its JSON says what was paid to whom, however the amount was given", async (t) => {
+  const to = accounts[1].id;
+  const paid = { code: 0, to, amount: "0.25", units: "250000", asset: FEE_ASSET, reference: null };
+  t.hasStrict((await online("pay", "0.250", "--to", to, ...PAYER)).json, paid);
+  t.hasStrict((await online("pay", "--amount", "250000", "--to", to, ...PAYER)).json, paid);
+  const unknown = await online("pay", "--amount", "5", "--asset", "77", "--to", to, ...PAYER);
+  t.hasStrict(unknown, { code: 1, json: { amount: null, units: "5", asset: 77 } }, "an asset that does not exist");
+});
+
+t.test("--text: a pipe gets the text for people, and JSON again without it", async (t) => {
+  const cases = [
+    [["pay", "0.25", "--to", accounts[1].id, ...PAYER, "--text"], /^Paid 0\.25 /m],
+    [["module", "list", "--text"], /^Module +Version/m],
+    [["module", "--text", "shop", "offers", "--item", "tea"], /^ *price: +12$/m],
+    [["module", "shop", "offers", "--item", "tea", "--text"], /^ *price: +12$/m],
+  ] as const;
+  const results = [];
+  for (const [words] of cases) results.push(await online(...words));
+  for (const [at, [words, stdout]] of cases.entries()) t.match(results[at], { code: 0, stdout }, words.join(" "));
+  t.ok((await online("module", "list")).json);
+  t.match(await online("why", "--text", "--json"), { code: 1, stderr: /exclude each other/ });
+});
+
 t.test("CL14: module: with --chain it signs only by a declaration that a proof covers", async (t) => {
   const offer = (item: string) => shop(...OFFER, "--item", item, "--chain", chainId);
   t.match(await offer("rice"), { code: 0, json: { result: "ok" } });

@@ -1,12 +1,13 @@
 /** What all small commands of `sealstone` have in common. Lines are read by the real program, whose actions are replaced. */
 
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Command } from "commander";
 import t from "tap";
 import { loadCommands } from "../../node/cli/commands.ts";
 import { HELP_GROUPS } from "../../node/command/help_groups.ts";
 import { PROJECT_ROOT } from "../../node/command/paths.ts";
+import { isShipped } from "../../scripts/package/links.ts";
 import { LARGE_COMMANDS } from "../../scripts/sealstone/large_commands.ts";
 import { createProgram } from "../../scripts/sealstone/program.ts";
 import { loadedFrom } from "../support/loaded_files.ts";
@@ -62,12 +63,21 @@ t.test("sealstone: help and messages cite no page that the package lacks", async
   t.ok(sources.includes("storage/errors.ts") && sources.includes("testnet/options.ts"), "imports are followed");
   const cited = sources.flatMap((source) => {
     const code = readFileSync(join(PROJECT_ROOT, source), "utf8").replace(/^\s*(\/\*\*|\*|\/\/).*$/gm, "");
-    return (code.match(/[\w./-]+\/[\w-]+\.md\b/g) ?? []).map((page) => ({ source, page }));
+    return (code.replaceAll('manualPath("', "docs/").match(/[\w./-]+\/[\w-]+\.md\b/g) ?? []).map((page) => {
+      return { source, page: page.replace("node_modules/sealstone/", "") };
+    });
   });
   t.same(
-    cited.filter(({ page }) => !files.some((file) => page === `node_modules/sealstone/${file}`)),
+    cited.filter(({ page }) => !isShipped(page, files) || !existsSync(join(PROJECT_ROOT, page))),
     [],
   );
+});
+
+t.test("sealstone: help that refers to the manual says where it is", async (t) => {
+  const helps = readFileSync(join(PROJECT_ROOT, "docs/reference/commands.md"), "utf8").split(/^### /m).slice(1);
+  const referring = helps.filter((help) => /\bthe\s+manual\b/i.test(help));
+  t.ok(referring.length > 0);
+  for (const help of referring) t.match(help, "node_modules/sealstone/docs/", help.split("\n")[0]);
 });
 
 t.test("sealstone --version: all manifests agree, and it is not the 0.1.0 that both earlier releases print", async (t) => {

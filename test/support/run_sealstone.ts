@@ -4,13 +4,14 @@ import process from "node:process";
 import { reportFailure } from "../../node/command/failure.ts";
 import { runProgram } from "../../scripts/sealstone/program.ts";
 
-/** `json` is the standard output, if that is JSON. What tap writes meanwhile passes. */
+/** `json` is the standard output, if that is JSON. What tap writes meanwhile passes, except with `--text`, whose output cannot be told from it. */
 export async function runSealstone(...args: readonly string[]) {
   const { stdout, stderr } = process;
   const originals = [stdout.write, stderr.write] as const;
   const printed = { stdout: "", stderr: "" };
   stdout.write = (text) => {
-    if (!/^(\{|Usage:|\nMaturity|\nErrors|\nExamples|\nBeside the fee)/.test(String(text))) return originals[0].call(stdout, text);
+    if (!args.includes("--text") && !/^(\{|Usage:|\nMaturity|\nErrors|\nExamples|\nBeside the fee)/.test(String(text)))
+      return originals[0].call(stdout, text);
     printed.stdout += String(text);
     return true;
   };

@@ -3,7 +3,8 @@
 import { durationOf } from "../../node/command/duration.ts";
 import { CommandFailure } from "../../node/command/failure.ts";
 import { FINALITY_OPTION, type FinalityChoice, finalityChoiceOf } from "../../node/command/finality_option.ts";
-import { choiceOf, helpOf, integerOf, type OptionValues, readOptions } from "../../node/command/options.ts";
+import { choiceOf, helpOf, integerOf, type OptionValues, readOptions, TEXT_OPTION } from "../../node/command/options.ts";
+import { chooseFormat } from "../../node/command/result.ts";
 import { REVISION_OPTION, type RevisionChoice, revisionChoiceOf } from "../../node/command/revision_option.ts";
 import type { RuntimeChoice } from "../../node/command/runtimes.ts";
 import type { LoadedChoice } from "../../simulator/modules/choice.ts";
@@ -50,6 +51,7 @@ const SOAK_VALIDATORS_MAX = 16;
 
 export const CHAOS_OPTIONS = {
   list: { type: "boolean", about: "show ten built-in scenarios to start with; a pipe or --json gets all of them" },
+  text: { ...TEXT_OPTION, about: `with --list: ${TEXT_OPTION.about}` },
   all: { type: "boolean", about: "with --list: show every built-in scenario, grouped by the drivers that run it" },
   schema: { type: "boolean", about: "print the JSON Schema of scenario files, for completion and validation in editors" },
   scenario: {
@@ -102,6 +104,7 @@ type Values = OptionValues<typeof CHAOS_OPTIONS>;
 export function parseChaosOptions(args: readonly string[], ownRuntime: "node" | "deno"): ParsedChaosOptions {
   const values = readOptions(args, CHAOS_OPTIONS);
   if (values.help === true) return { type: "help" };
+  chooseFormat(values);
   const json = values.json === true;
   const { scenario: scenarios = [] } = values;
   if (values.schema === true) {

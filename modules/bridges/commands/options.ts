@@ -80,11 +80,16 @@ export function explained<T>(call: Promise<T>): Promise<T> {
   );
 }
 
-/** Returns the exit code. `what` is such as "Paid 5 USD to …". */
-export async function reportPacket(sending: Promise<PacketReceipt>, what: string, { json }: JsonChoice): Promise<number> {
+/** Returns the exit code. `what` is such as "Paid 5 USD to …", and `fields` say the same in JSON. */
+export async function reportPacket(
+  sending: Promise<PacketReceipt>,
+  what: string,
+  { json }: JsonChoice,
+  fields: object = {},
+): Promise<number> {
   const { packet, result, isDelivered, hash, height } = await explained(sending);
   const held = result === "claim" ? "; it is above the route's limit, and is held there as a claim" : "";
   const text = isDelivered ? `${what} (packet ${packet}, proven)${held}` : `Packet ${packet} failed (${result}), and was refunded`;
-  printResult({ packet, result, isDelivered, hash, height }, { json, text, pipe: "text" });
+  printResult({ packet, result, isDelivered, hash, height, ...fields }, { json, text, pipe: "text" });
   return isDelivered ? EXIT_CODES.ok : EXIT_CODES.usage;
 }

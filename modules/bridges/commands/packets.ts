@@ -3,6 +3,7 @@
 import type { Command } from "commander";
 import { type Client, type ModuleOperation, type Operation, transfer } from "../../../client/index.ts";
 import { parseAmount } from "../../../client/settlement/amounts.ts";
+import { amountFieldsOf } from "../../../node/cli/amount_fields.ts";
 import { printable } from "../../../node/cli/client.ts";
 import type { Ending } from "../../../node/cli/commands.ts";
 import { resolveAccount } from "../../../node/cli/testnet_account.ts";
@@ -28,8 +29,9 @@ export async function payOverBridge(
   const { asset, symbol } = await explained(client.asset(payment.asset));
   const given = typeof payment.amount === "string" ? `${payment.amount} ${symbol}` : { asset, units: payment.amount };
   const amount = await explained(parseAmount(client, given, "amount"));
+  const fields = { to: payment.to, ...(await amountFieldsOf(client, amount.units, payment.asset)) };
   const sending = bridge.send({ amount, to: payment.to, sealed: options.sealed === true, ...times });
-  return reportPacket(sending, `Paid ${amount.text} to ${payment.to} over ${options.bridge}`, options);
+  return reportPacket(sending, `Paid ${amount.text} to ${payment.to} over ${options.bridge}`, options, fields);
 }
 
 export function addPledges(program: Command, ending: Ending): void {
@@ -47,7 +49,9 @@ export function addPledges(program: Command, ending: Ending): void {
         const subaccount = integerOf(options.subaccount, { name: "--subaccount", min: 0, max: 65_535, fallback: 1 });
         const request = { amount: `${decimal} ${asset}`, subaccount, ...timesOf(options) };
         const { bridge } = await bridgeOf(options, { signsThere: true });
-        ending.exitCode = await reportPacket(bridge[name](request), `${done} ${request.amount} over ${options.bridge}`, options);
+        ending.exitCode = await reportPacket(bridge[name](request), `${done} ${request.amount} over ${options.bridge}`, options, {
+          amount: request.amount,
+        });
       });
 }
 

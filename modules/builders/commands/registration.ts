@@ -6,7 +6,7 @@ import { accountOfKeys } from "../../../node/cli/account.ts";
 import { baseUrlOf, nameOf, REQUEST_DEADLINE_MS } from "../../../node/cli/node_option.ts";
 import { reportFailure, usageFailure } from "../../../node/command/failure.ts";
 import { readOptions, required } from "../../../node/command/options.ts";
-import { printResult } from "../../../node/command/result.ts";
+import { chooseFormat, printResult } from "../../../node/command/result.ts";
 import { readGenesis } from "../../../node/config/genesis_file.ts";
 import { builderAccountOf } from "../../../node/config/identity.ts";
 import { readKeyFile } from "../../../node/config/key_store.ts";
@@ -26,6 +26,7 @@ export const runRegistration = (command: RegistrationCommand, arguments_: readon
 async function register(command: RegistrationCommand, arguments_: readonly string[]): Promise<number> {
   const { bond, recipient, ...common } = REGISTRATION_OPTIONS;
   const values = readOptions(arguments_, { ...common, ...(command === "register" ? { bond, recipient } : {}) });
+  chooseFormat(values);
   const config = await readBuilderConfig(required(values.config, "--config FILE"));
   const baseUrl = values.rpc === undefined ? ownRpc(config) : baseUrlOf(values.rpc, "--rpc");
   const asked = commandOf(command, { bond: values.bond, recipient: values.recipient, config });

@@ -39,7 +39,9 @@ export function addPartyCommands(parent: Command): void {
     .argument("<channel>", NUMBER)
     .argument("<amount...>", 'such as "2.50 USD"')
     .action((number: string, words: readonly string[], choice: Choice) =>
-      connected(number, choice, async (channel) => printUpdate(await channel.pay(words.join(" ")), `paid ${words.join(" ")}`, choice)),
+      connected(number, choice, async (channel) =>
+        printUpdate(await channel.pay(words.join(" ")), `paid ${words.join(" ")}`, choice, { amount: words.join(" ") }),
+      ),
     );
   withStore(parent.command("quote"))
     .description("get a firm quote, and accept it if it is within a limit")
@@ -132,7 +134,7 @@ function quote(number: string, choice: QuoteChoice): Promise<void> {
 
 async function deposit(channel: number, amount: string, choice: Choice): Promise<void> {
   const { hash, height } = await (await signingClientOf(choice)).channels.deposit(channel, amount);
-  print({ hash, height }, printable(`Block ${height}: added ${amount} to channel ${channel}`), choice);
+  print({ hash, height, channel, amount }, printable(`Block ${height}: added ${amount} to channel ${channel}`), choice);
 }
 
 function close(number: string, choice: Choice & { readonly wait: boolean; readonly force?: true }): Promise<void> {

@@ -143,7 +143,9 @@ function addSecondKey(guard: Command): void {
   withMoney(addSigned(guard, "lift", "set what an owner can still withdraw today, as its second key")).action(
     async (given: string, count: string, symbol: string, options: Options) => {
       const [{ owner = "" }, amount] = [await guardedOf(given, options), `${count} ${symbol}`];
-      report(options, await sent((await signerOf(options)).lift({ owner, amount, ...FAST })), `the owner can withdraw ${amount}`);
+      report(options, await sent((await signerOf(options)).lift({ owner, amount, ...FAST })), `the owner can withdraw ${amount}`, {
+        amount,
+      });
     },
   );
   withMoney(addSigned(guard, "rescue", "withdraw to an owner's safe account, as its second key"))
@@ -151,7 +153,7 @@ function addSecondKey(guard: Command): void {
     .action(async (given: string, count: string, symbol: string, options: Options) => {
       const [{ owner = "", subaccount }, amount] = [await guardedOf(given, options), `${count} ${symbol}`];
       const receipt = await sent((await signerOf(options)).rescue({ owner, subaccount, amount, ...FAST }));
-      report(options, receipt, `withdrew ${amount} to the safe account`);
+      report(options, receipt, `withdrew ${amount} to the safe account`, { amount });
     });
 }
 

@@ -60,7 +60,7 @@ export function addVenue(program: Command): (name: string, about: string) => Com
     .argument("<amount>", "in the quote asset")
     .action(async (market: string, amount: string, options: Options) => {
       const receipt = await sent((await signerOf(options)).giveToFund({ market, amount, prove: false }));
-      report(options, receipt, `paid ${amount} into the fund of ${market}`);
+      report(options, receipt, `paid ${amount} into the fund of ${market}`, { amount, market });
     });
   add("collect", "pay the venue's part of the trading fees to the venue's account")
     .argument("[asset]", "default: the one in which the contracts are quoted")

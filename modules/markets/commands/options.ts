@@ -1,13 +1,12 @@
 /** What the commands of markets share: their options, and the choice between decimals and the ledger's whole numbers. */
 
-import process from "node:process";
 import type { Command } from "commander";
 import { type Catalog, findMarket } from "../../../client/index.ts";
 import { answered, type NodeChoice, nodeOption, rpcOf } from "../../../node/cli/node_option.ts";
 import { fromOption, type SignerChoice } from "../../../node/cli/testnet_account.ts";
 import { usageFailure } from "../../../node/command/failure.ts";
 import { integerOf } from "../../../node/command/options.ts";
-import { type JsonChoice, printResult } from "../../../node/command/result.ts";
+import { isForPeople, type JsonChoice, printResult } from "../../../node/command/result.ts";
 import { InputError } from "../../../types/assets/units.ts";
 import { ALL_MARKETS } from "../../../types/markets/markets.ts";
 
@@ -28,7 +27,7 @@ export const withSubaccount = (command: Command): Command =>
 /** For the commands whose JSON counts in ticks, lots and grains. */
 export const withRaw = (command: Command): Command =>
   command
-    .option("--raw", "show ticks, lots and grains in place of decimals, as a pipe gets unless you name a symbol")
+    .option("--raw", "show ticks, lots and grains in place of decimals, as a pipe gets without --text or a symbol")
     .option("--json", "print one JSON object, in ticks, lots and grains")
     .addOption(nodeOption());
 
@@ -38,7 +37,7 @@ export const readCatalog = async (choice: NodeChoice): Promise<Catalog> => answe
  *  0.2.0 parse, unless `market` is a symbol, which that release did not accept. */
 export async function catalogToShow(options: Reading, market = ""): Promise<Catalog | undefined> {
   if (options.json === true || options.raw === true) return undefined;
-  return process.stdout.isTTY || isSymbol(market) ? readCatalog(options) : undefined;
+  return isForPeople() || isSymbol(market) ? readCatalog(options) : undefined;
 }
 
 const isSymbol = (market: string): boolean => /[a-z/]/i.test(market);

@@ -14,6 +14,7 @@ import {
   withdraw,
 } from "../../../client/index.ts";
 import { ORDER_MODES } from "../../../client/markets/orders.ts";
+import { amountFieldsOf } from "../../../node/cli/amount_fields.ts";
 import { clientOf, orFail, sent } from "../../../node/cli/client.ts";
 import type { Ending } from "../../../node/cli/commands.ts";
 import { nodeOption } from "../../../node/cli/node_option.ts";
@@ -168,7 +169,8 @@ async function move(
   const client = clientOf(options, await readSigner(options)).use(markets);
   const { hash, height } = await sent(client.markets[direction]({ amount, asset, subaccount, prove: false }));
   const name = /^\d+$/.test(asset) ? `of asset ${asset}` : asset.toUpperCase();
-  print(options, { hash, height }, `Block ${height}: ${direction === "deposit" ? "deposited" : "withdrew"} ${amount} ${name}`);
+  const moved = await amountFieldsOf(client, amount, asset);
+  print(options, { hash, height, ...moved }, `Block ${height}: ${direction === "deposit" ? "deposited" : "withdrew"} ${amount} ${name}`);
 }
 
 async function limitOrders(amount: string, asset: string, options: Trading): Promise<void> {

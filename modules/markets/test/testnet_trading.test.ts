@@ -119,6 +119,7 @@ async function checkCommands(t: Test, own: NodeJS.ProcessEnv): Promise<void> {
     ["deposit --asset 1 --grains 500000000", /^ok at height/],
     ["book 1", /^ *bids +price +asks\n( *\d+ +\d+ *\n)+$/],
     ["book ETH/USD", /\d\.\d{3}/],
+    ["book 1 --text", /\d\.\d{3}/],
     ["book ETH/USD --raw", /^ *bids +price +asks\n( *\d+ +\d+ *\n)+$/],
     ["place buy --market 1 --size 2000", /^ok at height \d+; order \d+ is filled, 2000 filled at \d+/],
     ["fills --prove", /bought 2000 at \d+ {2}proven\n/],

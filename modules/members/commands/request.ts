@@ -13,8 +13,16 @@ import { advisedOffer, risingOffers } from "../../../node/cli/fee_offer.ts";
 import { answered, baseUrlOf, nameOf, requestJson, rpcOf } from "../../../node/cli/node_option.ts";
 import { exitCodeOfStatus, poll, submitAndReport, warn } from "../../../node/cli/outcome.ts";
 import { CommandFailure, EXIT_CODES, usageFailure } from "../../../node/command/failure.ts";
-import { asksForHelp, helpOf, JSON_OPTION, type OptionTable, readOptionsAndWords, required } from "../../../node/command/options.ts";
-import { type JsonChoice, printResult } from "../../../node/command/result.ts";
+import {
+  asksForHelp,
+  helpOf,
+  JSON_OPTION,
+  type OptionTable,
+  readOptionsAndWords,
+  required,
+  TEXT_OPTION,
+} from "../../../node/command/options.ts";
+import { chooseFormat, type JsonChoice, printResult } from "../../../node/command/result.ts";
 import { PASSPHRASE_ENV, readConfig } from "../../../node/config/config.ts";
 import { readKeyFile } from "../../../node/config/key_store.ts";
 import { readPassphrase } from "../../../node/config/passphrase.ts";
@@ -69,6 +77,7 @@ const OPTIONS = {
   node: { type: "string", value: "URL", about: "the node to ask (default: the one in the configuration)" },
   expel: { type: "boolean", about: "for approve: vote to remove the member instead" },
   json: JSON_OPTION,
+  text: TEXT_OPTION,
 } as const satisfies OptionTable;
 
 const HELP = helpOf(OPTIONS, {
@@ -105,6 +114,7 @@ export async function runMemberCommand([name, ...rest]: readonly string[]): Prom
     return EXIT_CODES.ok;
   }
   const { values, words } = readOptionsAndWords(rest, OPTIONS);
+  chooseFormat(values);
   const surplus = words[WORDLESS.includes(command) ? 0 : 1];
   if (surplus !== undefined) throw usageFailure(`"${nameOf(surplus)}" is a word too many for ${command}; --help has examples`);
   if (values.expel === true && command !== "approve") throw usageFailure("--expel belongs to approve");

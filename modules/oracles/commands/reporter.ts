@@ -8,6 +8,7 @@ import { baseUrlOf } from "../../../node/cli/node_option.ts";
 import { fromOption } from "../../../node/cli/testnet_account.ts";
 import { durationOf } from "../../../node/command/duration.ts";
 import { EXIT_CODES } from "../../../node/command/failure.ts";
+import { manualPath } from "../../../node/command/paths.ts";
 import { type JsonChoice, printResult } from "../../../node/command/result.ts";
 import { SURFACE_POINTS } from "../../../types/options/series.ts";
 import { expiryNameOf } from "../../../types/options/symbols.ts";
@@ -36,7 +37,8 @@ The file:
     "presets": { "kraken": { "url": "wss://HOST" } }    another address; also "headers"
     "presets": { "pyth": { "ids": { "SUI/USD": "0x…" } } }
     "sourcesMin": 3
-  For your own HTTP, WebSocket and CSV sources, see "Price sources" in the manual.`;
+  For your own HTTP, WebSocket and CSV sources, see "Price sources" in the manual:
+  ${manualPath("venue/price-sources.md")}.`;
 
 export function addReporter(program: Command, ending: Ending): void {
   withTrustOptions(program.command("reporter"))

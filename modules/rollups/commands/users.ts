@@ -130,7 +130,7 @@ async function deposit(text: string, decimal: string, rest: Words, choice: CallC
   const { connection, methods } = await connect(text, choice, { signs: true, sequencer: false });
   const args = await argumentsOf({ methods, method, words }, choice);
   const { hash, height } = await explained(connection.deposit(amount, { method, args, fuel: fuelOf(choice) }));
-  printResult({ hash, height }, { json: choice.json, text: `Block ${height}: queued ${method} with ${amount}`, pipe: "text" });
+  printResult({ hash, height, amount }, { json: choice.json, text: `Block ${height}: queued ${method} with ${amount}`, pipe: "text" });
 }
 
 async function call(text: string, method: string, words: Words, choice: CallChoice & { readonly inbox?: true; readonly nonce?: string }) {

@@ -19,7 +19,7 @@ export function addDividends(program: Command): void {
       async (asset: string, options: SendOptions & Readonly<Record<"amount" | "record", string>> & { readonly partial?: boolean }) => {
         const [{ amount }, recordMs] = [options, recordMsOf(options.record, Date.now())];
         const receipt = await sent((await signingClientOf(options)).dividend({ asset, amount, recordMs, isPartial: options.partial }));
-        printReceipt(receipt, `the holders of ${asset} at ${timeText(recordMs)} share ${amount}`, options, { recordMs });
+        printReceipt(receipt, `the holders of ${asset} at ${timeText(recordMs)} share ${amount}`, options, { recordMs, asset, amount });
       },
     );
   withTrustOptions(program.command("dividends"))

@@ -34,7 +34,11 @@ export function addOffers(program: Command): void {
     .action(async (text: string, options: SendOptions & Readonly<Record<"receive" | "pay", string>>) => {
       const acceptance = { offer: numberOf(text, "the offer"), receive: options.receive, pay: options.pay };
       const receipt = await sent((await signingClientOf(options)).accept(acceptance));
-      printReceipt(receipt, `received ${options.receive} for ${options.pay}`, options, { offer: acceptance.offer });
+      printReceipt(receipt, `received ${options.receive} for ${options.pay}`, options, {
+        offer: acceptance.offer,
+        receive: options.receive,
+        pay: options.pay,
+      });
     });
   withSigner(program.command("decline"))
     .description("end an offer that was made to you, or one that has lapsed")
@@ -59,7 +63,7 @@ async function offer(options: SendOptions & Readonly<Record<"give" | "want" | "t
   const to = await resolveAccount(options.to, { name: "--to", node });
   const { receipt, offer: number } = await sent((await signingClientOf(options)).offer({ give, want, to, validMs }));
   const name = number === undefined ? "an offer (see: sealstone offers)" : `offer ${number}`;
-  printReceipt(receipt, `${name} gives ${give} for ${want}`, options, { offer: number ?? null });
+  printReceipt(receipt, `${name} gives ${give} for ${want}`, options, { offer: number ?? null, give, want });
 }
 
 async function list(name: string, options: TrustChoice & JsonChoice & { readonly first?: string }): Promise<void> {

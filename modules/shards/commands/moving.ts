@@ -30,7 +30,10 @@ export function addTransfer(command: Command): void {
       const subaccount = subaccountOf(options.subaccount, "--subaccount");
       const toSubaccount = options.toSubaccount === undefined ? undefined : subaccountOf(options.toSubaccount, "--to-subaccount");
       const receipt = await sent((await signingClientOf(options)).transfer({ amount, asset, ...route, subaccount, toSubaccount }));
-      printReceipt(receipt, `transferred ${amount} ${asset} from shard ${route.from} to ${route.to}`, options, route);
+      printReceipt(receipt, `transferred ${amount} ${asset} from shard ${route.from} to ${route.to}`, options, {
+        ...route,
+        amount: `${amount} ${asset}`,
+      });
     });
 }
 

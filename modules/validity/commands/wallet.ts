@@ -65,7 +65,7 @@ async function deposit(amount: string, asset: string | undefined, options: Opera
   const request = { ...choiceOf(asset, options), amount, operatorUrl: options.operatorUrl };
   const { receipt, height: _, ...own } = await sent((await signerOf(options)).deposit(request));
   const text = `deposited ${amount} ${own.symbol}; account id:${own.id} of rollup ${own.rollup} has ${own.amount} ${own.symbol}`;
-  printReceipt(receipt, text, options, own);
+  printReceipt(receipt, text, options, { ...own, deposited: amount });
   if (!own.isRegistered) warn("the operator was not reached; before others can pay you, run: sealstone private deposit 0");
 }
 
@@ -85,7 +85,10 @@ function paymentOf(amount: string, asset: string | undefined, options: PaymentOp
   return { ...choiceOf(asset, options), amount, waitMs, operatorUrl: options.operatorUrl };
 }
 
-async function report(paying: Promise<PrivatePayment>, about: { what: string; waitMs: number; json?: boolean | undefined }): Promise<void> {
+async function report(
+  paying: Promise<PrivatePayment>,
+  about: { what: string; amount: string; waitMs: number; json?: boolean | undefined },
+): Promise<void> {
   const { rollup, expiresAtMs } = await orFail(
     paying.catch((error: unknown) => {
       if (!(error instanceof ClientError)) throw error;
@@ -98,7 +101,7 @@ async function report(paying: Promise<PrivatePayment>, about: { what: string; wa
   const text = isSettled
     ? `The ${about.what} is settled.`
     : `The operator has taken the ${about.what}. It counts once it is settled, which can be until ${new Date(expiresAtMs).toISOString()}.`;
-  printResult({ rollup, isSettled, expiresAtMs }, { json: about.json, text, pipe: "text" });
+  printResult({ rollup, isSettled, expiresAtMs, amount: about.amount }, { json: about.json, text, pipe: "text" });
 }
 
 async function balance(asset: string | undefined, options: Options): Promise<void> {

@@ -5,7 +5,8 @@ import type { HelpText } from "../help_texts.ts";
 import { code, fenced, pageOf, prose, requireDescriptions, sentence, table } from "./markdown.ts";
 
 const INTRODUCTION = `The package has one program. Run it as \`npx sealstone COMMAND\`. Every command prints the text below with
-  \`--help\`.`;
+  \`--help\`. Some commands print text on a terminal, and JSON or whole numbers into a pipe. They have \`--text\`, which gives a pipe
+  the text too.`;
 
 /** The heading of the first column, for lists that need no other label. */
 const COLUMNS: Readonly<Record<string, string>> = { "Options:": "Option", "Arguments:": "Argument", "Exit codes:": "Exit code" };

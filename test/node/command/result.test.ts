@@ -1,7 +1,7 @@
 /** A command's result is text for people and JSON for programs. */
 
 import t from "tap";
-import { describeValue, formatTable, printResult, type ResultFormat } from "../../../node/command/result.ts";
+import { chooseFormat, describeValue, formatTable, printResult, type ResultFormat } from "../../../node/command/result.ts";
 
 const JSON_TEXT = '{\n  "amount": "5"\n}\n';
 
@@ -22,6 +22,15 @@ t.test("printResult: text on a terminal, JSON with --json, and into a pipe unles
     [{ text: "\u001b[2J\u202e" }, true, "\\u001b[2J\\u202e\n"],
   ];
   for (const [format, isTTY, expected] of cases) t.equal(printed(format, { isTTY }), expected, `${JSON.stringify(format)}, ${isTTY}`);
+});
+
+t.test("chooseFormat: --text gives a pipe the text, until the next command, and excludes --json", async (t) => {
+  t.teardown(() => chooseFormat({}));
+  chooseFormat({ text: true });
+  t.equal(printed({ text: "five" }, { isTTY: false }), "five\n");
+  t.throws(() => chooseFormat({ text: true, json: true }), { code: "usage" });
+  chooseFormat({});
+  t.equal(printed({ text: "five" }, { isTTY: false }), JSON_TEXT);
 });
 
 t.test("describeValue: nested values are indented, and a line break in a text cannot forge a field", async (t) => {

@@ -1,0 +1,33 @@
+/** What the package ships, and the check of its links. */
+
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import t from "tap";
+import { PROJECT_ROOT } from "../../node/command/paths.ts";
+import { deadLinksOf, isShipped } from "../../scripts/package/links.ts";
+
+t.test("isShipped: the manual, the alert rules, the dashboard for Grafana and the sources, and no test", async (t) => {
+  const { files } = JSON.parse(readFileSync(join(PROJECT_ROOT, "package.json"), "utf8"));
+  for (const path of [
+    "README.md",
+    "docs/index.md",
+    "docs/operate/alerts.yaml",
+    "docs/operate/board.json",
+    "ledger/SPEC.md",
+    "node/limits.ts",
+  ])
+    t.ok(isShipped(path, files), path);
+  for (const path of ["test/support/peers.ts", "modules/margin/test/crash.test.ts", "docs/.vitepress/config.js", "venue/account.seed"])
+    t.notOk(isShipped(path, files), path);
+});
+
+t.test("deadLinksOf: finds links and sources that are missing, and ignores code, anchors and the web", async (t) => {
+  const links = "[a](docs/a.md#top) [b](#top) [c](https://example.org) `[d](d.md)`\n```\n[e](e.md)\n```\n[`f`](f.ts) ![g](../)";
+  const root = t.testdir({ "README.md": links, docs: { "a.md": "[up](../README.md)" }, "a.js.map": '{"sources":["a.ts"]}' });
+  t.same(
+    deadLinksOf(root)
+      .map((message) => message.split(",")[0])
+      .sort(),
+    ["README.md refers to ../", "README.md refers to f.ts", "a.js.map refers to a.ts"],
+  );
+});
