@@ -6,6 +6,7 @@ import { createRequire } from "node:module";
 import { delimiter, join, resolve, sep } from "node:path";
 import process from "node:process";
 import { pathToFileURL } from "node:url";
+import { moduleFile } from "./module_file.ts";
 import { PROJECT_ROOT } from "./paths.ts";
 
 export interface Peer {
@@ -55,6 +56,13 @@ export const missingPeersOf = (modules: readonly { readonly id: number }[]): rea
 /** The command for messages. */
 export const installCommandOf = (peers: readonly Pick<Peer, "name">[]): string =>
   `sealstone install ${peers.map(({ name }) => name).join(" ")}`;
+
+/** The command for a node's log. A node often runs from a checkout, which has no program named `sealstone`. */
+export function installAdviceOf(peers: readonly Pick<Peer, "name">[]): string {
+  const command = installCommandOf(peers);
+  if (moduleFile(".ts") !== ".ts") return command;
+  return `${command} (in this checkout: npx node ${command.replace("sealstone", "scripts/sealstone.ts")})`;
+}
 
 /** The checkout, or the project that has installed the package: the folder outside every node_modules. */
 export const projectOf = (root: string = PROJECT_ROOT): string => resolve(root.split(`${sep}node_modules${sep}`)[0] || sep);

@@ -5,9 +5,9 @@ import { pathToFileURL } from "node:url";
 import type { ErasureCode } from "../../crypto/blobs/coding.ts";
 import { CODE_PACKAGE, type ReedSolomonLibrary, reedSolomonOf } from "../../crypto/blobs/reed_solomon.ts";
 import { CommandFailure } from "../command/failure.ts";
-import { findPeerFolder, installCommandOf } from "../command/peers.ts";
+import { findPeerFolder, installAdviceOf } from "../command/peers.ts";
 
-export const INSTALL_CODE = installCommandOf([{ name: CODE_PACKAGE }]);
+export const INSTALL_CODE = installAdviceOf([{ name: CODE_PACKAGE }]);
 
 /** The main file of the pinned version. `findPeer` cannot find it, because the package exports to `import` only. */
 export function findErasureCode(): string | undefined {

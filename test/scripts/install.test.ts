@@ -2,10 +2,10 @@
 
 import { execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 import { createRequire } from "node:module";
-import { tmpdir } from "node:os";
+import { homedir, tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import process from "node:process";
 import t from "tap";
@@ -14,7 +14,7 @@ import { chainIdOf } from "../../crypto/hashes.ts";
 import { blobs } from "../../modules/blobs/api.ts";
 import { validity } from "../../modules/validity/api.ts";
 import { findLibrary } from "../../modules/validity/node/kimchi/library.ts";
-import { PROJECT_ROOT } from "../../node/command/paths.ts";
+import { OWN_RUNTIME, PROJECT_ROOT } from "../../node/command/paths.ts";
 import {
   findPeer,
   findPeerFolder,
@@ -26,6 +26,7 @@ import {
   peersOf,
   projectOf,
 } from "../../node/command/peers.ts";
+import { scriptArgs } from "../../node/command/runtimes.ts";
 import { readGenesis, writeGenesis } from "../../node/config/genesis_file.ts";
 import { initNetwork } from "../../scripts/sealstone/network_init.ts";
 import { signatureFileText } from "../../scripts/sealstone/upgrade_files.ts";
@@ -186,3 +187,34 @@ t.test("install: lists without arguments, and refuses what it does not know befo
   for (const [args, stderr] of cases) t.match(await install(...args), { code: 1, stderr });
   t.notOk(existsSync(folder));
 });
+
+/** `.ci/run` installs the real packages there. */
+const REAL = join(homedir(), ".cache", "sealstone-peers");
+const absent = PEERS.find(({ name }) => !existsSync(join(REAL, "node_modules", name)));
+
+t.test(
+  "the loaders find the real peers in the folder of install, without NODE_PATH",
+  { skip: absent && `${absent.name} is not installed` },
+  async (t) => {
+    const SEALSTONE_PEERS = useFolder("real");
+    mkdirSync(SEALSTONE_PEERS, { recursive: true });
+    for (const peer of PEERS) symlinkSync(REAL, homeOf(peer));
+    const from = (path: string): string => `(await import(${JSON.stringify(join(PROJECT_ROOT, path))}))`;
+    const program = `console.log([
+    typeof ${from("scripts/entries/ccxt.ts")}.sealstone,
+    typeof ${from("scripts/entries/ccxt_required.ts")}.sealstone,
+    typeof ${from("modules/validity/node/kimchi/library.ts")}.requireLibrary().backend,
+    typeof (await ${from("node/machine/erasure_code.ts")}.loadErasureCode()),
+    typeof ${from("modules/statements/commands/books/libraries.ts")}.loadLibrary("pg").Client,
+    typeof (await import(${from("modules/programs/commands/compiler.ts")}.findCompiler())).main,
+  ].join(" "));`;
+    const args = scriptArgs(OWN_RUNTIME, write("real/load.mjs", program), []);
+    if (OWN_RUNTIME === "deno") args.splice(1, 0, "--config", join(PROJECT_ROOT, "deno.json"));
+    const printed = execFileSync(process.execPath, args, {
+      cwd: base,
+      encoding: "utf8",
+      env: { ...before, NODE_PATH: "", SEALSTONE_PEERS },
+    });
+    t.equal(printed, "function function string object function function\n");
+  },
+);
