@@ -34,6 +34,14 @@ export function ed25519PublicKeyOf(seed: Uint8Array): Uint8Array {
   return keyPairOf(seed).publicKey;
 }
 
+/** Writes SHA-512(bytes) mod L into the 32 bytes of `result`, as verification computes its k. Neither is a view of shared memory. */
+export function hashToScalar(result: Uint8Array, bytes: Uint8Array): void {
+  sodium.crypto_hash_sha512(asBuffer(digest), asBuffer(bytes));
+  sodium.crypto_core_ed25519_scalar_reduce(asBuffer(result), asBuffer(digest));
+}
+
+const digest = new Uint8Array(64);
+
 function keyPairOf(seed: Uint8Array): { readonly publicKey: Uint8Array; readonly secretKey: Uint8Array } {
   assert(seed.length === ED25519_SEED_BYTES, "an Ed25519 seed is 32 bytes");
   const publicKey = new Uint8Array(ED25519_PUBLIC_KEY_BYTES);

@@ -38,6 +38,12 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} computed another state than a quorum has certified."
           action: Keep its data directory, and restore the node from a healthy one.
+      - alert: SignatureTablesDisagree
+        expr: sealstone_signature_table_differences_total > 0
+        labels: { severity: page }
+        annotations:
+          summary: "{{ $labels.instance }} got another verdict on a signature from a table than from libsodium, and has turned its tables off."
+          action: Read its log and "Tables for busy keys" in docs/operate/node.md before you restart it.
       - alert: ValidatorBehind
         expr: max by (job) (sealstone_final_height) - on (job) group_right () sealstone_executed_height > 100
         for: 2m

@@ -73,6 +73,8 @@ export interface NodeConfig {
   readonly builder: BuilderConfig | undefined;
   /** Threads that check transaction signatures; undefined: chosen from the number of cores. */
   readonly signatureWorkers: number | undefined;
+  /** ET1: whether those threads keep tables for busy keys; left out: they do. */
+  readonly signatureTables?: boolean | undefined;
   /** SH3: threads that execute shards; left out: none. */
   readonly shardWorkers?: number | undefined;
   /** FE11: the block time of one step of the load forecast; left out: a second. */
@@ -330,6 +332,12 @@ export const configSchema = strict({
   signatureWorkers: integer(0, 64)
     .optional()
     .describe("Threads that verify transaction signatures. With 0 the main thread does. The default is half the cores, from 1 to 4."),
+  signatureTables: z
+    .boolean({ error: "must be true or false" })
+    .optional()
+    .describe(
+      "Lets those threads check busy keys twice as fast, from up to 24 MiB of tables. The default is true. No result depends on it.",
+    ),
   shardWorkers: integer(0, 15)
     .optional()
     .describe("Threads that execute the shards beside the hub. With 0, the default, the main thread does. No result depends on it."),

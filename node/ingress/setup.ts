@@ -39,10 +39,16 @@ export function startSignatureWorkers(config: NodeConfig, identity: NodeIdentity
   return createSignatureWorkers({
     ...SIGNATURE_QUEUE_LIMITS,
     count: config.signatureWorkers ?? defaultSignatureWorkers(),
+    hasTables: config.signatureTables ?? true,
     verifyEd25519,
     checkSeal: identity.sealing?.suite.check,
     workerFile: prebuiltWorker("node/ingress/signature_worker.ts") ?? SIGNATURE_WORKER_FILE,
-    onEvent: ({ code, detail }) => (code === "died" ? log.warn(detail) : log.debug(detail)),
+    onEvent({ code, detail }) {
+      const advice = 'libsodium checks every signature until the next start; set "signatureTables" to false and report this message';
+      if (code === "tablesOff") log.error(`signature tables are off, because ${detail}; ${advice}`);
+      else if (code === "died") log.warn(detail);
+      else log.debug(detail);
+    },
   });
 }
 

@@ -23,6 +23,7 @@ import type { ViewLog, ViewRecord } from "../driver/view_log.ts";
 import type { ReadContents } from "../history/contents.ts";
 import type { HistoryIndexer } from "../history/indexer.ts";
 import type { SubmitResult } from "../ingress/refusals.ts";
+import type { SignatureWorkers } from "../ingress/signature_workers.ts";
 import type { EpochsCore } from "../machine/epochs.ts";
 import type { MeterReadings } from "../machine/meters.ts";
 import type { UnreachableValidator } from "../network/validator_links.ts";
@@ -127,6 +128,8 @@ export interface NodeCore {
   readonly builder: BuilderCore | undefined;
   /** SP11: undefined if this node is configured to check every signature. */
   readonly sharedChecks: Pick<SharedChecks, "isTrusting" | "checked" | "attested" | "attestationCount"> | undefined;
+  /** ET5: undefined if this node is configured without tables for busy keys. */
+  readonly signatureTables?: SignatureWorkers["tables"];
   readonly replica: ReplicaStatus;
   readonly oldestHeight: Height;
   /** E36: URLs of archive nodes, for clients that ask for a pruned height. */

@@ -63,6 +63,7 @@ interface NodeParts {
   readonly history: HistoryIndexer | undefined;
   readonly builder: BuilderCore | undefined;
   readonly sharedChecks: NodeCore["sharedChecks"];
+  readonly signatureTables: NodeCore["signatureTables"];
   readonly stateSync: { readonly progress: StateSyncProgress };
 }
 
@@ -103,6 +104,7 @@ function coreWithoutLinks(parts: NodeParts): Omit<NodeCore, "orderLinks"> {
     history: parts.history,
     builder: parts.builder,
     sharedChecks: parts.sharedChecks,
+    signatureTables: parts.signatureTables,
     declared: application.ledger?.modules,
     describeCode: (code) => application.application.describeCode(code),
     isFailedContent: application.isFailedContent,

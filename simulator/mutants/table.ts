@@ -22,6 +22,7 @@ import { REPLICA_MUTANTS } from "./table_replica.ts";
 import { RESHARING_MUTANTS } from "./table_resharing.ts";
 import { SEALED_LANE_MUTANTS } from "./table_sealed_lane.ts";
 import { SHARED_CHECK_MUTANTS } from "./table_shared_checks.ts";
+import { SIGNATURE_TABLE_MUTANTS } from "./table_signature_tables.ts";
 import { SIGNING_MUTANTS } from "./table_signing.ts";
 import { SLASHING_MUTANTS } from "./table_slashing.ts";
 import { SNAPSHOT_MUTANTS } from "./table_snapshots.ts";
@@ -40,6 +41,7 @@ const OWN_MUTANTS: readonly Mutant[] = [
   ...REPLICA_MUTANTS,
   ...VERDICT_MUTANTS,
   ...SHARED_CHECK_MUTANTS,
+  ...SIGNATURE_TABLE_MUTANTS,
   ...URGENT_MUTANTS,
   ...ADMISSION_MUTANTS,
   ...CATCH_UP_MUTANTS,

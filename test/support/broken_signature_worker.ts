@@ -2,9 +2,9 @@
  *  with the query "?hang". */
 
 import { parentPort, workerData } from "node:worker_threads";
-import { openRing, WORKER_READY } from "../../node/ingress/signature_ring.ts";
+import { openRing, WORKER_READY, type WorkerData } from "../../node/ingress/signature_ring.ts";
 
 parentPort?.postMessage(WORKER_READY);
-openRing(workerData as SharedArrayBuffer).waitForWake(0);
+openRing((workerData as WorkerData).ringMemory).waitForWake(0);
 if (new URL(import.meta.url).search === "?hang") Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);
 throw new Error("this worker was made to fail");

@@ -25,6 +25,8 @@ export interface Field extends Omit<FieldModule, "memory"> {
   /** RFC 9496 §4.1: the canonical value is odd. */
   isNegative(value: Register): boolean;
   makeNonnegative(value: Register): void;
+  /** Sets `result`, which is another register, to 1/value. The inverse of zero is zero. */
+  invert(result: Register, value: Register): void;
   /** Sets `result` to 1/√value, of either sign. Returns false if `value` is zero (then so is the result) or no square. */
   invertRoot(result: Register, value: Register): boolean;
 }
@@ -98,6 +100,13 @@ export function createField({ memory, multiply, square, add, subtract }: FieldMo
     isNegative,
     makeNonnegative(value) {
       if (isNegative(value)) subtract(value, zero, value);
+    },
+    invert(result, value) {
+      // value^(p − 2), where p − 2 = 8 · (2^252 − 3) + 3.
+      assert(result !== value, "the value is read after the result is written");
+      shiftIn(cube, value, 1, value);
+      raise(result, value);
+      shiftIn(result, result, 3, cube);
     },
     invertRoot(result, value) {
       // SQRT_RATIO_M1(1, value) of RFC 9496 §4.2, without the cases that only the derivation of elements needs.

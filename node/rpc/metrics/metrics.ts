@@ -31,6 +31,7 @@ export function createRegistry(core: NodeCore, modules: readonly HostedModule[])
   histogram("opening", "Time from finality to decryption of sealed transactions.", () => core.opening);
   addBidMetrics(kinds, core);
   addSharedCheckMetrics(kinds, core);
+  addSignatureTableMetrics(kinds, core);
   addOrderLinkMetrics(kinds, core);
   addStorageMetrics(kinds, core);
   addLedgerMetrics(kinds, core);
@@ -135,6 +136,15 @@ function addSharedCheckMetrics({ gauge, counter }: MetricKinds, { sharedChecks }
   counter("shared_attested_signatures", "With shared checks: signatures that were taken on attestations.", () => sharedChecks.attested);
   counter("shared_attestations", "With shared checks: attestations that other validators sent.", () => sharedChecks.attestationCount);
   gauge("shared_forgery_found", "With shared checks: 1 from a forgery until the operator's reset.", () => Number(!sharedChecks.isTrusting));
+}
+
+function addSignatureTableMetrics({ gauge, counter }: MetricKinds, { signatureTables: tables }: NodeCore): void {
+  if (tables === undefined) return;
+  gauge("signature_tables", "Busy keys whose signatures are checked from a table.", () => tables.tableCount);
+  counter("signature_table_checks", "Signatures that were checked from a table.", () => tables.total("checks"));
+  counter("signature_table_builds", "Tables that were built for busy keys.", () => tables.total("builds"));
+  const differences = (): number => tables.total("differences");
+  counter("signature_table_differences", "Times that a table and libsodium disagreed; the first turns all tables off.", differences);
 }
 
 const secondsOf = (ms: number | undefined): number | undefined => (ms === undefined ? undefined : ms / 1_000);

@@ -25,7 +25,7 @@ interface Context {
 const SPARE_SECONDS = 1_200;
 
 async function runWorker<Result>(plan: WorkerPlan, { say, signal }: Context): Promise<Result> {
-  const seconds = "hold" in plan ? plan.hold.seconds : plan.warmUpSeconds + 2 * plan.steps.length * plan.seconds;
+  const seconds = "hold" in plan ? plan.hold.seconds : 2 * (plan.warmUpSeconds + plan.steps.length * plan.seconds);
   const args = scriptArgs(OWN_RUNTIME, "scripts/bench/orders/worker.ts", [JSON.stringify(plan)]);
   const child = { command: process.execPath, args, cwd: PROJECT_ROOT, deadlineMs: 1_000 * (seconds + SPARE_SECONDS) };
   const { exitCode, output } = await runChild({ ...child, signal, onErrorLine: say });
@@ -34,7 +34,7 @@ async function runWorker<Result>(plan: WorkerPlan, { say, signal }: Context): Pr
   return JSON.parse(output.at(-1) ?? "") as Result;
 }
 
-/** One run starts one cluster, and takes the names of its steps. */
+/** One run starts its own clusters, and takes the names of its steps. */
 export const ordersSideOf = ({ name, root }: Checkout, timing: OrdersTiming, context: Context): Side<StepResults> => ({
   name,
   run: (steps) => runWorker({ root, steps, ...timing }, context),

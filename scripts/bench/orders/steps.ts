@@ -1,5 +1,4 @@
-/** The steps of the benchmark `orders`, in the order in which they run on one cluster, and the figures that are compared. It starts no
- *  process. */
+/** The steps of the benchmark `orders`, in the order in which they run, and the figures that are compared. It starts no process. */
 
 import type { Row } from "../comparison.ts";
 import type { Arrivals, LoadResult } from "./load.ts";
@@ -15,6 +14,8 @@ export interface Step {
   readonly times?: number;
   /** The step that stands in for this one in a checkout without order links. */
   readonly withoutLinks?: string;
+  /** It runs on a second cluster, whose validators keep no tables for busy keys. */
+  readonly isWithoutTables?: true;
 }
 
 export type StepResults = Readonly<Record<string, LoadResult & { readonly requests: number }>>;
@@ -36,6 +37,7 @@ export const STEPS: Readonly<Record<string, Step>> = {
   HTTP: { client: "http", arrivals: closed(2) },
   links: { client: "link", arrivals: closed(32), withoutLinks: "HTTP" },
   "links, 8 a turn": { client: "joined", arrivals: closed(12, 8), withoutLinks: "HTTP" },
+  "links, no tables": { client: "link", arrivals: closed(32), withoutLinks: "HTTP", isWithoutTables: true },
 };
 
 const LABELS = { perSecond: "orders/s", medianMs: "median, ms", p99Ms: "p99, ms" } as const;
@@ -43,7 +45,8 @@ const LABELS = { perSecond: "orders/s", medianMs: "median, ms", p99Ms: "p99, ms"
 /** Each with the ratio to commit 192e7369 that it should keep. */
 const COMPARED: readonly (readonly [step: string, field: keyof typeof LABELS, target: string])[] = [
   ["HTTP", "perSecond", "≥ 2.5"],
-  ["links", "perSecond", "≥ 8; with tables ≥ 12"],
+  ["links, no tables", "perSecond", "≥ 8"],
+  ["links", "perSecond", "≥ 12"],
   ["links, 8 a turn", "perSecond", "≥ 50"],
   ["link at 20/s", "medianMs", "≤ 0.75"],
   ["link at 200/s", "medianMs", "≤ 0.4"],

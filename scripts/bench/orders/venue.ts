@@ -1,7 +1,7 @@
 /** Four validators with one spot market and 64 funded keys. The validators, their genesis and the SDK are all those of the given checkout,
  *  which may be an earlier release. */
 
-import { existsSync } from "node:fs";
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import process from "node:process";
 import { setTimeout as pause } from "node:timers/promises";
@@ -61,8 +61,22 @@ async function partsOf(root: string) {
   };
 }
 
+export const hasLinksIn = (root: string): boolean => existsSync(join(root, "client", "links", "joining.ts"));
+
+/** A checkout that has no tables would refuse the key. */
+function turnTablesOff(root: string, validators: readonly { readonly configPath: string }[]): void {
+  if (!existsSync(join(root, "crypto", "ed25519_tables"))) return;
+  for (const { configPath } of validators) {
+    const config = JSON.parse(readFileSync(configPath, "utf8")) as object;
+    writeFileSync(configPath, JSON.stringify({ ...config, signatureTables: false }));
+  }
+}
+
 /** No process or file stays behind, also if this process exits meanwhile. */
-export async function withVenue<Result>(root: string, work: (venue: Venue) => Promise<Result>): Promise<Result> {
+export async function withVenue<Result>(
+  { root, isWithoutTables }: { readonly root: string; readonly isWithoutTables: boolean },
+  work: (venue: Venue) => Promise<Result>,
+): Promise<Result> {
   const parts = await partsOf(root);
   const { sdk } = parts;
   await parts.providePrebuild();
@@ -71,6 +85,7 @@ export async function withVenue<Result>(root: string, work: (venue: Venue) => Pr
     const chain = { application: "ledger", parameters: parts.parametersFor("ledger", 0), receipts: true, devName: "orders" } as const;
     const people = { validators: VALIDATORS, accounts: KEYS, extraAssets: { count: 2, owners: KEYS }, builders: 0, takesBids: false };
     const files = await parts.writeNetworkFiles({ ...chain, ...people, directory, bls, sealing });
+    if (isWithoutTables) turnTablesOff(root, files.validators);
     const ending = new AbortController();
     const commandLine = parts.commandLineOf(OWN_RUNTIME, "scripts/programs/launcher.ts", []);
     const supervisor: Supervisor = createSupervisor({
@@ -94,7 +109,7 @@ export async function withVenue<Result>(root: string, work: (venue: Venue) => Pr
         sdk,
         urls,
         signal,
-        hasLinks: existsSync(join(root, "client", "links", "joining.ts")),
+        hasLinks: hasLinksIn(root),
         chainId: parts.chainIdOf(files.genesis),
         keys: files.accounts.map((each, at) => ({ account: accountOf(each), side: at % 2 ? "sell" : "buy", node: (at >> 1) % VALIDATORS })),
         rpcOf: (node) => sdk.createRpc({ baseUrl: urls[node] as string, deadlineMs: REQUEST_DEADLINE_MS }),

@@ -8,7 +8,7 @@ import { createSenders } from "./clients.ts";
 import { type HoldPlan, hold } from "./hold.ts";
 import { runLoad } from "./load.ts";
 import { type StepResults, stepsFor } from "./steps.ts";
-import { healthOf, type Venue, withVenue } from "./venue.ts";
+import { hasLinksIn, healthOf, type Venue, withVenue } from "./venue.ts";
 
 export interface StepsPlan {
   readonly steps: readonly string[];
@@ -59,8 +59,23 @@ async function runSteps(venue: Venue, { steps, seconds, warmUpSeconds }: StepsPl
   return results;
 }
 
+/** Steps without tables get a cluster of their own, after the first has stopped. */
+async function runOnClusters(plan: StepsPlan & { readonly root: string }): Promise<StepResults> {
+  const { root } = plan;
+  const wanted = stepsFor(plan.steps, { hasLinks: hasLinksIn(root) });
+  const results: Record<string, StepResults[string]> = {};
+  for (const [isWithoutTables, group] of Map.groupBy(wanted, ([, step]) => step.isWithoutTables === true)) {
+    const steps = group.map(([name]) => name);
+    Object.assign(results, await withVenue({ root, isWithoutTables }, (venue) => runSteps(venue, { ...plan, steps })));
+  }
+  return results;
+}
+
 // Exit handlers end the validators and remove their files.
 for (const name of END_SIGNALS) process.on(name, () => process.exit(INTERRUPTED_EXIT_CODE));
 const plan = JSON.parse(process.argv[2] ?? "") as WorkerPlan;
-const result = await withVenue<object>(plan.root, (venue) => ("hold" in plan ? hold(venue, plan.hold, say) : runSteps(venue, plan)));
+const result =
+  "hold" in plan
+    ? await withVenue({ root: plan.root, isWithoutTables: false }, (venue) => hold(venue, plan.hold, say))
+    : await runOnClusters(plan);
 process.stdout.write(`${JSON.stringify(result)}\n`, () => process.exit(0));

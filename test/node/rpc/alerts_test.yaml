@@ -117,6 +117,8 @@ tests:
       - { series: 'sealstone_signing_stopped{job="sealstone",instance="ill",pod="ill"}', values: 1x80 }
       - { series: 'sealstone_diverged{job="sealstone",instance="well",pod="well"}', values: 0x80 }
       - { series: 'sealstone_diverged{job="sealstone",instance="ill",pod="ill"}', values: 1x80 }
+      - { series: 'sealstone_signature_table_differences_total{job="sealstone",instance="well",pod="well"}', values: 0x80 }
+      - { series: 'sealstone_signature_table_differences_total{job="sealstone",instance="ill",pod="ill"}', values: 1x80 }
       - { series: 'sealstone_unreachable_peers{job="sealstone",instance="well",pod="well"}', values: 0x80 }
       - { series: 'sealstone_unreachable_peers{job="sealstone",instance="ill",pod="ill"}', values: 1x80 }
       - { series: 'sealstone_lost_views{job="sealstone",instance="well",pod="well"}', values: 2x80 }
@@ -128,6 +130,7 @@ tests:
           - { labels: '{alertname="ValidatorBehind",instance="ill"}', value: 1 }
           - { labels: '{alertname="SigningStopped",instance="ill"}', value: 1 }
           - { labels: '{alertname="StateDiverged",instance="ill"}', value: 1 }
+          - { labels: '{alertname="SignatureTablesDisagree",instance="ill"}', value: 1 }
           - { labels: '{alertname="PeerUnreachable",instance="ill"}', value: 1 }
           - { labels: '{alertname="LeadersFail",instance="ill"}', value: 1 }
   - name: a leader that most nodes find slow, and one that only a single node does

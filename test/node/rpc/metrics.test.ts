@@ -5,6 +5,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import t from "tap";
 import { PROJECT_ROOT } from "../../../node/command/runtimes.ts";
+import { createTableSetup, TableState } from "../../../node/ingress/table_state.ts";
 import type { UsageCore } from "../../../node/rpc/core.ts";
 import { createHistogram } from "../../../node/rpc/readers/histogram.ts";
 import { Height, ValidatorIndex } from "../../../types/ids.ts";
@@ -25,8 +26,19 @@ const USAGE: UsageCore = {
 };
 
 async function scrape(change: Parameters<typeof appOf>[0] = {}): Promise<string> {
-  return (await appOf(change).request("/metrics")).text();
+  return (await appOf({ signatureTables: new TableState(createTableSetup(1)), ...change }).request("/metrics")).text();
 }
+
+t.test("ET5: GET /metrics: the tables of all signature workers, and none where they are turned off", async (t) => {
+  const signatureTables = new TableState(createTableSetup(2));
+  for (const worker of [0, 1]) signatureTables.setTableCount(worker, 2);
+  signatureTables.add("checks", 70);
+  signatureTables.add("builds", 5);
+  signatureTables.add("differences", 1);
+  const samples = (await scrape({ signatureTables })).match(/(?<=^sealstone_signature_).*/gm);
+  t.same(samples, ["tables 4", "table_checks_total 70", "table_builds_total 5", "table_differences_total 1"]);
+  t.notMatch(await scrape({ signatureTables: undefined }), /signature_table/);
+});
 
 t.test("GET /metrics: heights, peers by role, and histograms that add up", async (t) => {
   const finality = createHistogram();
@@ -114,7 +126,7 @@ t.test("alerts and board: each rule is tested, cited headings exist, and rates f
 t.test("promtool: finds nothing wrong", { skip: hasPromtool ? false : "promtool is not installed" }, async (t) => {
   const text = (await scrape({ usage: USAGE })).replace(/^(# (HELP|TYPE) )?(nodejs|process)_.*\n/gm, "");
   t.equal(execFileSync("promtool", ["check", "metrics"], { input: text, encoding: "utf8" }), "");
-  t.match(execFileSync("promtool", ["check", "rules", join(OPERATE, "alerts.yaml")], { encoding: "utf8" }), /SUCCESS: 22 rules found/);
+  t.match(execFileSync("promtool", ["check", "rules", join(OPERATE, "alerts.yaml")], { encoding: "utf8" }), /SUCCESS: 23 rules found/);
   const tested = spawnSync("promtool", ["test", "rules", join(import.meta.dirname, "alerts_test.yaml")], { encoding: "utf8" });
   t.equal(tested.status, 0, `the alerts fire when they should ${tested.stderr}`);
 });
