@@ -97,7 +97,7 @@ export function createTableArithmetic(module: TableModule): TableArithmetic {
     encode(count) {
       makeAffine({ first: sums, stride: SUM_BYTES, count });
       const encodings: Uint8Array[] = [];
-      for (let point = sums; encodings.length < count; point += SUM_BYTES) {
+      for (let point: number = sums; encodings.length < count; point += SUM_BYTES) {
         // RFC 8032 §5.1.2: y, with the lowest bit of x on top.
         const bytes = field.bytesOf((point + Y) as Register);
         if (field.isNegative((point + X) as Register)) bytes[31] = (bytes[31] as number) | 0x80;
