@@ -76,7 +76,7 @@ export const SIGNATURE_TABLE_MUTANTS: readonly Mutant[] = [
     file: VERIFIER,
     find: " || this.#options.randomBelow(SAMPLE_ONE_IN) === 0",
     replace: "",
-    what: "libsodium confirms no acceptance, so a table that accepts forgeries stays in use.",
+    what: "No acceptance is confirmed, so a table that accepts forgeries stays in use.",
     test: VERIFIER_TEST,
   },
 ];
