@@ -1,6 +1,7 @@
 /** Numbers and times as spreadsheets and exchanges write them. What can be read in two ways is refused, never guessed. */
 
 import { InputError } from "../../../types/assets/units.ts";
+import { instantsOf, splitZone, UTC, type Zone } from "./zones.ts";
 
 export type DecimalMark = "." | ",";
 
@@ -46,26 +47,41 @@ export const SERIAL_DAYS = { of1970: 25_569, of2100: 73_051 } as const;
 
 export type DateOrder = "dayFirst" | "monthFirst";
 
-export const isDateOrClock = (cell: string): boolean => (dateMsOf(cell, "dayFirst") ?? dateMsOf(cell, "monthFirst")) !== undefined;
+export function isDateOrClock(cell: string): boolean {
+  const { local } = splitZone(cell);
+  return (dateMsOf(local, "dayFirst") ?? dateMsOf(local, "monthFirst")) !== undefined;
+}
 
-/** The times of a column in ms; undefined where a cell is none. A date without a zone is in UTC. Throws InputError if day and month can be
- *  swapped, and that would change the distances between the rows. */
+/** The times of a column in ms; undefined where a cell is none. A time that names no zone is in its row's of `zones`, or else in UTC.
+ *  Throws InputError if day and month can be swapped, and that would change the distances between the rows. */
 export function timesOf(
   cells: readonly string[],
-  { mark, name }: { readonly mark: DecimalMark; readonly name: string },
+  { mark, name, zones }: { readonly mark: DecimalMark; readonly name: string; readonly zones: readonly (Zone | undefined)[] },
 ): (number | undefined)[] {
   const counts = cells.map((cell) => numberOf(cell, mark) ?? Number.NaN);
   if (counts.every((count) => count >= SERIAL_DAYS.of1970 && count < SERIAL_DAYS.of2100) && !/second|ms\b/i.test(name)) {
-    if (/date|day/i.test(name)) return counts.map((days) => Math.round((days - SERIAL_DAYS.of1970) * 86_400) * 1_000);
+    if (/date|day/i.test(name))
+      return counts.map((days, at) => instantsOf(Math.round((days - SERIAL_DAYS.of1970) * 86_400) * 1_000, zones[at] ?? UTC)[0]);
     throw new InputError(`"${cells[0]}" may be seconds, or days as a spreadsheet counts them; name the column "seconds" or "date"`);
   }
   const [dayFirst = [], monthFirst = []] = (["dayFirst", "monthFirst"] as const).map((order) =>
-    cells.map((cell) => dateMsOf(cell, order) ?? countedMsOf(numberOf(cell, mark), name)),
+    cells.map((cell, at) => zonedMsOf(cell, order, zones[at]) ?? countedMsOf(numberOf(cell, mark), name)),
   );
   const [byDay = [], byMonth = []] = [dayFirst, monthFirst].map((times) => times.filter((ms) => ms !== undefined));
   if (byDay.length !== byMonth.length) return byDay.length > byMonth.length ? dayFirst : monthFirst;
   if (new Set(byDay.map((ms, at) => ms - (byMonth[at] ?? 0))).size <= 1) return dayFirst;
   throw new InputError(`"${cells[0]}" may have the day or the month first; write dates as 2025-10-31`);
+}
+
+/** X189. Throws InputError for a time that the zone's clocks show twice. */
+function zonedMsOf(cell: string, order: DateOrder, rowZone: Zone | undefined): number | undefined {
+  const { local, zone = rowZone } = splitZone(cell);
+  const localMs = dateMsOf(local, order);
+  if (localMs === undefined || zone === undefined || !local.includes(":")) return localMs;
+  const [timeMs, again] = instantsOf(localMs, zone);
+  if (again !== undefined)
+    throw new InputError(`"${cell}" occurs twice in its zone, as clocks are set back; write times with their offset`);
+  return timeMs;
 }
 
 /** Unix time is told from its size: seconds until the year 5138, then ms, µs and ns. */
@@ -107,7 +123,7 @@ function dayMsOf(text: string, order: DateOrder): number | undefined {
 function civilMsOf({ year, monthIndex, day }: Readonly<Record<"year" | "monthIndex" | "day", number>>): number | undefined {
   const leapYearsUpTo = (last: number): number => Math.floor(last / 4) - Math.floor(last / 100) + Math.floor(last / 400);
   const lengths = [31, 28 + leapYearsUpTo(year) - leapYearsUpTo(year - 1), 31, 30, 31, 30, 31, 31, 30, 31, 30, 31];
-  if (day < 1 || day > (lengths[monthIndex] ?? 0)) return undefined;
+  if (!(year >= 0 && day >= 1 && day <= (lengths[monthIndex] ?? 0))) return undefined;
   const beforeYear = 365 * (year - 1_970) + leapYearsUpTo(year - 1) - leapYearsUpTo(1_969);
   return 86_400_000 * lengths.slice(0, monthIndex).reduce((sum, length) => sum + length, beforeYear + day - 1);
 }

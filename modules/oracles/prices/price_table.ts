@@ -5,6 +5,7 @@ import { InputError } from "../../../types/assets/units.ts";
 import { meantHint } from "../../../types/near.ts";
 import { decimalMarkOf, isDateOrClock, isMissing, isNumber, numberOf, timesOf } from "./cells.ts";
 import { type CsvRow, parseCsv } from "./csv.ts";
+import { type Zone, zoneOf, zoneTextIn } from "./zones.ts";
 
 export interface PricePoint {
   /** Since the earliest row of the table. */
@@ -37,6 +38,9 @@ const TIME_WORD = /\b(time|timestamp|date|datetime|epoch|unix|ts|at)\b/;
 const COUNT_WORD = /\b(volume|vol|quantity|qty|size|count|trades|turnover|cap|id|seq|sequence)\b/;
 /** From 2001 to 2033, in s, ms, µs or ns. */
 const UNIX_TIME = /^1\d{9}(\d{3}){0,3}([.,]\d+)?$/;
+/** X189: names of columns that say what a row's price is of, or in. */
+const SUBJECT_NAME = /^(symbol|ticker|pair|market|instrument(id)?|asset|coin|productid|(quote)?currency|ccy|unit)$/;
+const SCALE_WORD = /\b(cents?|pence|thousands?|millions?|000s)\b/;
 
 const keyOf = (name: string): string => name.toLowerCase().replace(/[^\p{L}\p{N}]/gu, "");
 const wordsOf = (name: string): string =>
@@ -56,7 +60,8 @@ export function parsePriceTable(text: string, noun: "price" | "count" = "price")
   if (timeColumns.length === 0 && noun === "price") refuseUnnamedTimes(names, cellsOf);
   const stamps = rows.map(({ cells }, row) => (timeColumns.length === 0 ? `${row}` : timeColumns.map((at) => cells[at] ?? "").join(" ")));
   const timeName = noun === "count" ? "date" : (names[timeColumns[0] ?? -1] ?? "");
-  const times = timesOf(stamps, { mark: decimalMarkOf(stamps) ?? fileMark ?? ".", name: timeName });
+  const zones = zonesOf(names, rows, timeColumns);
+  const times = timesOf(stamps, { mark: decimalMarkOf(stamps) ?? fileMark ?? ".", name: timeName, zones });
   const timed = rows.map((row, at) => {
     const timeMs = times[at];
     if (timeMs === undefined) throw cellError(row, stamps[at], "is no time; write Unix seconds, or as 2025-10-31T21:15:00Z");
@@ -73,6 +78,7 @@ export function parsePriceTable(text: string, noun: "price" | "count" = "price")
       throw new InputError(`there is no column "${wanted}"${meantHint(wanted, columns)}; there are ${columns.join(", ")}`);
     if (twin !== undefined) throw new InputError(`two columns are named "${name}"; rename one`);
     const column = names.indexOf(name);
+    if (noun === "price" && !ofSizes) checkOneUnit(names, rows, column);
     const mark = decimalMarkOf(cellsOf(column)) ?? fileMark;
     return timed.flatMap((row) => {
       const cell = row.cells[column] ?? "";
@@ -101,6 +107,38 @@ function defaultColumnsOf(columns: readonly string[]): readonly string[] {
     columns.filter((name) => !COUNT_WORD.test(wordsOf(name)) && !TIME_WORD.test(wordsOf(name))),
   ];
   return choices.find(({ length }) => length > 0) ?? columns;
+}
+
+/** X189: each row's zone, from a column of zones or from the name of the times. */
+function zonesOf(names: readonly string[], rows: readonly CsvRow[], timeColumns: readonly number[]): readonly (Zone | undefined)[] {
+  const column = names.findIndex((name) => /^(timezone|tz|utcoffset|zeitzone)$/.test(keyOf(name)));
+  const named = timeColumns.map((at) => zoneTextIn(names[at] ?? "")).find(Boolean) ?? "";
+  const texts = rows.map(({ cells }) => cells[column] || named);
+  const zones = new Map([...new Set(texts)].map((text) => [text, zoneOf(text)]));
+  // One zone for all rows changes no distance between them.
+  const unknown = zones.size === 1 ? -1 : texts.findIndex((text) => text !== "" && zones.get(text) === undefined);
+  if (unknown >= 0) throw cellError(rows[unknown] as CsvRow, texts[unknown], "names no zone, or several; write an offset such as -06:00");
+  return texts.map((text) => zones.get(text));
+}
+
+/** X189: the prices of a column are of one asset, and in whole units of one currency. */
+function checkOneUnit(names: readonly string[], rows: readonly CsvRow[], column: number): void {
+  const name = names[column] ?? "";
+  if (SCALE_WORD.test(wordsOf(name)))
+    throw new InputError(`the name of column "${name}" has a unit; write the prices as the feed counts them, and remove it from the name`);
+  const priced = rows.filter(({ cells }) => !isMissing(cells[column] ?? ""));
+  const currencyOf = (cell: string): string =>
+    (/[$€£¥]|USD|EUR/.exec(cell.normalize("NFKC"))?.[0] ?? "").replace("USD", "$").replace("EUR", "€");
+  for (const [at, each] of names.entries()) {
+    if (at !== column && !SUBJECT_NAME.test(keyOf(each))) continue;
+    const marks = priced.map(({ cells }) =>
+      at === column ? currencyOf(cells[at] ?? "") : keyOf((cells[at] ?? "").normalize("NFKC")).toUpperCase(),
+    );
+    const first = marks.find(Boolean);
+    const other = priced[marks.findIndex((mark) => mark !== "" && mark !== first)];
+    if (other !== undefined)
+      throw cellError(other, other.cells[at], `in column "${each}" differs from ${first} above; keep one asset in one currency`);
+  }
 }
 
 /** The last point at or before `atMs`. */

@@ -102,3 +102,27 @@ t.test("planFeeds: liars are fewer than a third, and options without their feeds
   ];
   for (const values of mistakes) t.throws(() => plan(values), { code: "usage" }, JSON.stringify(values));
 });
+
+t.test("X189: zones are applied across a change of clocks, and units and mixed assets are refused", async (t) => {
+  const files = [
+    "time,TimeZone,price\n2026-03-08 01:59,PST,1200.5\n2026-03-08 03:00,PDT,990",
+    "time,price\n2026-03-08 01:59 PST,1200.5\n2026-03-08 03:00 PDT,990",
+    "Time (America/Los_Angeles),price\n2026-03-08 01:59,1200.5\n2026-03-08 03:00,990",
+  ];
+  for (const file of files) {
+    const table = parsePriceTable(file);
+    t.same([table.startMs, table.series("price")], [Date.UTC(2026, 2, 8, 9, 59), POINTS], file);
+  }
+  const refused = [
+    ["Time (ET),price\n2026-11-01 01:30,1", /occurs twice/],
+    ["time,tz,price\n2026-03-08 01:59,CST,1\n2026-03-08 03:00,CDT,1", /line 2: "CST" names no zone, or several/],
+    ["time,price\n0,$1\n1,€1", /line 3: "€1" in column "price" differs from \$/],
+    ["time,symbol,price\n0,BTC,1\n0,ETH,2", /line 3: "ETH" in column "symbol"/],
+    ["time,price_cents\n0,100", /"price_cents" has a unit/],
+  ];
+  for (const [file, message] of refused) {
+    const read = (table = parsePriceTable(file)) => table.series(table.defaultColumns[0]);
+    t.throws(() => read(), message, file);
+  }
+  t.same(parsePriceTable("time,Variable symbol 1\n0,5").columns, ["Variable symbol 1"], "two words and a number are no date");
+});

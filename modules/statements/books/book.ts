@@ -10,14 +10,20 @@ export interface Entry {
   readonly timeMs: number;
   /** The book gives only the day, which begins at `timeMs`. */
   readonly isWholeDay?: boolean | undefined;
+  /** Of a whole day that is not one of UTC: its date, and its end, since it may have 23 or 25 hours. */
+  readonly day?: { readonly date: string; readonly lastMs: number } | undefined;
   /** Positive into the account, negative out of it. */
   readonly amount: bigint;
   /** From 1 to 2^53 - 1. */
   readonly reference?: number | undefined;
   /** The other account on the chain. */
   readonly counterparty?: AccountId | undefined;
-  /** The bank says that it undoes an earlier entry. */
+  /** The bank says that it reverses or returns an earlier entry. */
   readonly isReversal?: boolean | undefined;
+  /** Its free text says so. The payer may have written that, so it cancels nothing. */
+  readonly mayBeReversal?: boolean | undefined;
+  /** BR22: why a repair cannot rely on it, and how to state what is lacking. It continues "left to a person, since". */
+  readonly doubt?: string | undefined;
   /** Free text of the book's owner. */
   readonly text?: string | undefined;
   /** JSON that reports carry as it is. */
@@ -47,6 +53,10 @@ export interface KnownBook {
   readonly cutOffMs: number;
   /** Found by the reader between `opening` and `closing`. */
   readonly discrepancies?: readonly Discrepancy[] | undefined;
+  /** BR22: why the book may not be in the asset's currency, in the form of an entry's `doubt`. */
+  readonly currencyDoubt?: string | undefined;
+  /** BR22: what the book lists and does not count, such as pending entries. Only the sign of an amount matters. */
+  readonly uncounted?: readonly Pick<Entry, "reference" | "amount">[] | undefined;
   /** What the reader left out or assumed, as sentences. */
   readonly notes?: readonly string[] | undefined;
   /** JSON that reports carry as it is. */
@@ -64,5 +74,8 @@ export type Book = KnownBook | UnknownBook;
 
 export const DAY_MS = 86_400_000;
 export const ENTRIES_MAX = 1_000_000;
+
+export const lastMsOf = ({ timeMs, isWholeDay, day }: Pick<Entry, "timeMs" | "isWholeDay" | "day">): number =>
+  day?.lastMs ?? (isWholeDay === true ? timeMs + DAY_MS - 1 : timeMs);
 
 export const sumOf = (entries: readonly Entry[]): bigint => entries.reduce((sum, { amount }) => sum + amount, 0n);

@@ -1,6 +1,8 @@
 /** BR27 Finds out what the columns of a table mean, from their names. */
 
 import { InputError } from "../../../types/assets/units.ts";
+import { zoneTextIn } from "../../oracles/prices/zones.ts";
+import { withoutUnit } from "./currencies.ts";
 import { listed, quoted } from "./reading.ts";
 
 /** The names of each role without case, accents and punctuation, the best first. */
@@ -22,7 +24,20 @@ const NAMES = {
   currency: "currency ccy wahrung waehrung devise",
   status: "status state",
   account: "statementaccount auftragskonto ibanauftragskonto",
+  zone: "timezone tz zeitzone utcoffset fuseauhoraire zonahoraria tijdzone",
+  fee: "fee fees feeamount amountfee totalfees transactionfee commission charges feescomm gebuhr gebuehr gebuhren entgelt frais comision kosten",
 } as const;
+
+/** Names that count only in a table that lacks the role otherwise, since they often stand beside a better column. */
+const FURTHER_NAMES: Readonly<Partial<Record<Role, string>>> = {
+  time:
+    "boekdatum transactiedatum datecomptable datedoperation datedecomptabilisation fechaoperacion datacontabile dataoperazione " +
+    "bokforingsdag datecompleted dateprocessed processeddate createddate rundate datedevaleur valutadatum",
+  amount: "buchungsbetrag montante valor kwota castka belopp belop summa",
+  debit: "debet debito outflow addebiti ausgang",
+  credit: "credito inflow accrediti eingang",
+  balance: "cashbalance currentbalance accountbalance saldonatrn saldonamutatie",
+};
 
 export type Role = keyof typeof NAMES;
 /** The position of each role's column. */
@@ -30,7 +45,7 @@ export type Columns = Readonly<Partial<Record<Role, number>>>;
 
 const ROLES = Object.keys(NAMES) as Role[];
 
-const keyOf = (name: string): string =>
+export const keyOf = (name: string): string =>
   name
     .normalize("NFKD")
     .toLowerCase()
@@ -38,6 +53,8 @@ const keyOf = (name: string): string =>
 
 /** A unit may follow a name, as in "Amount (EUR)". */
 const UNIT = /\s*(\([^()]*\)|\[[^[\]]*\]|[ _](in )?(EUR|USD|GBP|CHF|JPY|UTC))$/i;
+/** These are no units, and name another amount than the one that was booked. */
+const OTHER_AMOUNT = /\((fee|tip|tax|foreign currency|fremdw\S+)\)$/i;
 
 /** The columns that the user names, as "amount=Betrag,time=Valuta". An empty name says that no column has the role. */
 export function parseColumnChoice(text = ""): ReadonlyMap<Role, string> {
@@ -54,7 +71,8 @@ export function parseColumnChoice(text = ""): ReadonlyMap<Role, string> {
 
 /** All columns that fit each role equally well. */
 function candidatesOf(names: readonly string[], choice: ReadonlyMap<Role, string>): Map<Role, readonly number[]> {
-  const [exact, bare] = [names.map(keyOf), names.map((name) => keyOf(name.slice(0, 100).replace(UNIT, "")))];
+  const shortNames = names.map((name) => (OTHER_AMOUNT.test(name) ? name : name.slice(0, 100).normalize("NFKC").replace(UNIT, "")));
+  const [exact, bare] = [names.map(keyOf), shortNames.map(keyOf)];
   const found = new Map<Role, readonly number[]>();
   const taken = new Set<number>();
   for (const role of new Set([...choice.keys(), ...ROLES])) {
@@ -71,8 +89,22 @@ function candidatesOf(names: readonly string[], choice: ReadonlyMap<Role, string
       break;
     }
   }
+  const plain = shortNames.map((name) => keyOf(withoutUnit(name.replace(zoneTextIn(name) ?? "", ""))));
+  for (const [role, further] of Object.entries(FURTHER_NAMES) as [Role, string][]) {
+    const rivals: readonly Role[] = role === "amount" ? ["debit", "credit"] : role === "debit" || role === "credit" ? ["amount"] : [];
+    if (choice.has(role) || [role, ...rivals].some((each) => found.has(each) || choice.get(each))) continue;
+    const columns = `${NAMES[role]} ${further}`
+      .split(" ")
+      .map((key) => plain.flatMap((each, at) => (each === key && !taken.has(at) ? [at] : [])))
+      .find(({ length }) => length > 0);
+    if (columns !== undefined) found.set(role, columns);
+  }
   return found;
 }
+
+/** BR22: a header of nothing but the names of roles was written for this reader, and so by its conventions. */
+export const hasOnlyRoleNames = (names: readonly string[]): boolean =>
+  names.every((name) => ROLES.some((role) => role !== "type" && role === keyOf(name)));
 
 export function isHeader(names: readonly string[], choice: ReadonlyMap<Role, string>): boolean {
   const found = candidatesOf(names, choice);
@@ -89,7 +121,7 @@ export function columnsOf(names: readonly string[], choice: ReadonlyMap<Role, st
   const lacking = !found.has("time") ? "time" : found.has("amount") ? undefined : hasSide ? sides[0] : "amount";
   if (lacking !== undefined) throw new InputError(`it has no column for the ${lacking}; name one with --columns ${lacking}=NAME; ${all}`);
   for (const [role, columns] of found) {
-    if (columns.length === 1 || role === "text" || role === "currency" || role === "type") continue;
+    if (columns.length === 1 || ["text", "currency", "type", "fee", "zone"].includes(role)) continue;
     const twins = listed(columns.map((at) => names[at] ?? ""));
     throw new InputError(`the columns ${twins} may each be the ${role}; rename one, or choose with --columns ${role}=NAME`);
   }

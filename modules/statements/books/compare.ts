@@ -1,7 +1,7 @@
 /** BR16 Compares the chain's book with an outside one, and gives each difference its class. Pure: the books' cut-offs are its clock. */
 
-import { type Book, type Discrepancy, type Entry, type KnownBook, sumOf } from "./book.ts";
-import { lastMsOf, match, otherSideOf, type Side, type Sides } from "./matching.ts";
+import { type Book, type Discrepancy, type Entry, type KnownBook, lastMsOf, sumOf } from "./book.ts";
+import { match, otherSideOf, type Side, type Sides } from "./matching.ts";
 
 export const BREAK_CLASSES = ["missing", "unexpected", "duplicate", "amount", "account", "unexplained"] as const;
 export type BreakClass = (typeof BREAK_CLASSES)[number];

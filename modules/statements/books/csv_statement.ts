@@ -3,18 +3,20 @@
 
 import { InputError } from "../../../types/assets/units.ts";
 import { parseCsv, SEPARATORS } from "../../oracles/prices/csv.ts";
-import { DAY_MS } from "./book.ts";
-import { type Columns, columnsOf, isHeader, parseColumnChoice, type Role } from "./columns.ts";
-import { type BookContent, counted, dayStartMsOf, quoted, type ReadOptions } from "./reading.ts";
-import { type Row, readTable } from "./table.ts";
+import { type Columns, columnsOf, hasOnlyRoleNames, isHeader, parseColumnChoice, type Role } from "./columns.ts";
+import { type BookContent, counted, quoted, type ReadOptions, shortened } from "./reading.ts";
+import type { Row } from "./rows.ts";
+import { readTable } from "./table.ts";
 import { isAmount, isTime, type Value } from "./values.ts";
 
 const PREAMBLE_LINES_MAX = 100;
 const HEADER_CHARACTERS_MAX = 16_384;
 
 const BALANCE_LABELS = {
-  opening: /^((opening|beginning|starting|previous) balance|(balance )?brought forward|anfangssaldo|anfangsbestand|alter kontostand)/i,
-  closing: /^((closing|ending|final) balance|(balance )?carried forward|endsaldo|endbestand|schlusssaldo|neuer kontostand)/i,
+  opening:
+    /^((opening|beginning|starting|previous) balance|balance at start of period|saldo anterior|beginsaldo|(balance )?brought forward|anfangssaldo|anfangsbestand|alter kontostand)/i,
+  closing:
+    /^((closing|ending|final) balance|balance at end of period|eindsaldo|(balance )?carried forward|endsaldo|endbestand|schlusssaldo|neuer kontostand)/i,
 } as const;
 /** Only a date may follow a label, so that "Closing balance of loan 7" stays a payment. */
 const AFTER_LABEL = /^( (as of|as at|at|on|am|vom))?[\d ./:-]*$/i;
@@ -36,33 +38,36 @@ export function readCsvStatement(text: string, options: ReadOptions & { readonly
       if (text !== undefined) balances[name].push({ text, position });
       return true;
     });
-  for (const [at, line] of above.entries()) {
-    const cells = cellsOf(line, separator);
-    if (cells.filter((cell) => isAmount(cell, options)).length === 1) takeBalance({ cells, position: `line ${at + 1}` }, cells);
-  }
-  let remarks = 0;
-  const rows = below.flatMap(({ cells, line }) => {
+  const remarks: Row[] = above.map((line, at) => ({ cells: cellsOf(line, separator), position: `line ${at + 1}` }));
+  for (const row of remarks) if (row.cells.filter((cell) => isAmount(cell, options)).length === 1) takeBalance(row, row.cells);
+  const rows = below.flatMap(({ cells, line }): Row[] => {
     const row = { cells, position: `line ${line}` };
     if (cells[0] === names[0] && cells.join() === names.join()) return [];
     if (cells.length > names.length)
       throw new InputError(
-        `line ${line} has ${cells.length} cells, and the header ${names.length}; quote cells that hold a "${separator}"`,
+        `line ${line} has ${cells.length} cells, and the header ${names.length}; name each column, and quote cells that hold a "${separator}"`,
       );
     if (takeBalance(row, balanceCellsOf(cells, columns))) return [];
     if (!isRemark(cells, columns, options)) return [row];
-    remarks++;
+    remarks.push(row);
     return [];
   });
   // A statement of several pages carries a balance from each to the next. Those say nothing about its ends.
   const [opening, closing] = [balances.opening, balances.closing].map((all) => (all.length === 1 ? all[0] : undefined));
-  const book = readTable({ columns, rows, opening, closing }, options);
-  const days = book.entries.map(({ timeMs }) => dayStartMsOf(timeMs, options.offsetMs));
-  const endMs = days.length === 0 ? Infinity : days.reduce((a, b) => Math.max(a, b)) + DAY_MS - 1;
+  // A remark between two rows continues the text of the first, and says nothing about the table.
+  const lineOf = (row: Row | undefined): number => Number(row?.position.slice("line ".length));
+  const around = remarks
+    .filter((row) => !(lineOf(row) > lineOf(rows[0]) && lineOf(row) < lineOf(rows.at(-1))))
+    .map((row) => ({ ...row, cells: row.cells.map(shortened) }));
+  const { book, days } = readTable(
+    { names, columns, rows, remarks: around, opening, closing, isMadeForReader: hasOnlyRoleNames(names) },
+    options,
+  );
   return {
     ...book,
-    fromMs: days.reduce((a, b) => Math.min(a, b), options.savedMs),
-    cutOffMs: Math.min(endMs, options.savedMs),
-    notes: [...(book.notes ?? []), ...counted("Lines left out as totals or remarks", remarks)],
+    fromMs: Math.min(days?.firstMs ?? Infinity, options.savedMs),
+    cutOffMs: Math.min(days?.lastMs ?? Infinity, options.savedMs),
+    notes: [...(book.notes ?? []), ...counted("Lines left out as totals or remarks", remarks.length - above.length)],
   };
 }
 
@@ -76,7 +81,7 @@ function findHeader(text: string, choice: ReadonlyMap<Role, string>): { separato
     for (const separator of SEPARATORS) {
       const names = spans.map((span) => cellsOf(span, separator)).find((cells) => cells.length > 0) ?? [];
       if (lines[at]?.trim() !== "" && isHeader(names, choice)) return { separator, above: lines.slice(0, at) };
-      if (names.length > widest.length && !names.some(isTime)) widest = names;
+      if (names.length > widest.length && !names.some((name) => isTime(name) || /\d[./-]\d+[./-]\d/.test(name))) widest = names;
     }
   }
   if (widest.length > 1) columnsOf(widest, choice);

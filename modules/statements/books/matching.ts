@@ -1,6 +1,6 @@
 /** BR25 Pairs the entries of two books. Every pass visits each entry once, and the number of passes is fixed. */
 
-import { DAY_MS, type Entry, type KnownBook } from "./book.ts";
+import { type Entry, type KnownBook, lastMsOf } from "./book.ts";
 
 export type Side = "chain" | "outside";
 export type Sides<T> = Readonly<Record<Side, T>>;
@@ -21,7 +21,6 @@ export interface Matching {
 type KeyOf = (entry: Entry, side: Side) => string | undefined;
 
 export const otherSideOf = (side: Side): Side => (side === "chain" ? "outside" : "chain");
-export const lastMsOf = ({ timeMs, isWholeDay }: Entry): number => (isWholeDay === true ? timeMs + DAY_MS - 1 : timeMs);
 
 export function match(books: Sides<KnownBook>, graceMs: number): Matching {
   const byTime = (side: Side): Entry[] => books[side].entries.filter(({ amount }) => amount !== 0n).sort((a, b) => a.timeMs - b.timeMs);

@@ -2,7 +2,8 @@
 
 import { InputError } from "../../../types/assets/units.ts";
 import type { DateOrder, DecimalMark } from "../../oracles/prices/cells.ts";
-import { DAY_MS, type Discrepancy, ENTRIES_MAX, type KnownBook } from "./book.ts";
+import type { Zone } from "../../oracles/prices/zones.ts";
+import { type Discrepancy, ENTRIES_MAX, type KnownBook } from "./book.ts";
 
 export interface BookAsset {
   readonly symbol: string;
@@ -20,8 +21,14 @@ export interface ReadOptions {
   readonly booked?: string | undefined;
   readonly decimalMark?: DecimalMark | undefined;
   readonly dateOrder?: DateOrder | undefined;
-  /** Of the times that name no zone. */
-  readonly offsetMs?: number | undefined;
+  /** The direction of amounts that have no sign. */
+  readonly unsigned?: "credit" | "debit" | undefined;
+  /** The words of the direction's column that mean a debit, as "payout,fee". Default: the usual words. */
+  readonly debitWords?: string | undefined;
+  /** An amount of 1 in a table is 10^scale of the currency. Default: what the table says, or 0. */
+  readonly scale?: number | undefined;
+  /** Of the times that name none. Default: UTC. */
+  readonly zone?: Zone | undefined;
 }
 
 export type BookContent = Omit<KnownBook, "status" | "name">;
@@ -41,7 +48,14 @@ export const textOf = (parts: readonly (string | undefined)[]): string | undefin
 /** A sentence that ends in a count, or none for 0. */
 export const counted = (what: string, count: number): string[] => (count === 0 ? [] : [`${what}: ${count}.`]);
 
-export const dayStartMsOf = (timeMs: number, offsetMs = 0): number => Math.floor((timeMs + offsetMs) / DAY_MS) * DAY_MS - offsetMs;
+/** A sentence with its count for each different text. */
+export function tallied(texts: readonly string[]): string[] {
+  const counts = new Map<string, number>();
+  for (const text of texts) counts.set(text, (counts.get(text) ?? 0) + 1);
+  return [...counts].slice(0, NAMES_SHOWN_MAX).flatMap(([text, count]) => counted(text, count));
+}
+
+export const wantedCurrencyOf = ({ asset, currency = asset.symbol }: ReadOptions): string => currency.toUpperCase();
 
 export function checkEntryCount(count: number): void {
   if (count > ENTRIES_MAX) throw new InputError(`it has more than ${ENTRIES_MAX} entries; compare a shorter period`);

@@ -1,7 +1,7 @@
 /** BR22 Which missing entries a repair may pay. Where the chain may have the payment in another form, a person decides. */
 
 import type { AccountId } from "../../../types/ids.ts";
-import type { Book, Entry } from "./book.ts";
+import { type Entry, lastMsOf } from "./book.ts";
 import type { Comparison } from "./compare.ts";
 
 /** A payment of the float. Its reference and direction name it for ever. */
@@ -21,27 +21,51 @@ export function repairsOf(
   parties: { readonly account: AccountId; readonly float: AccountId },
 ): ReadonlyMap<Entry, Repair | string> {
   const missing = breaks.flatMap((each) => (each.class === "missing" && each.outside !== undefined ? [each.outside] : []));
-  if (missing.length === 0) return new Map();
-  const [onChain, outside] = [referencesIn(books.chain), referencesIn(books.outside)];
+  if (missing.length === 0 || books.chain.status === "unknown" || books.outside.status === "unknown") return new Map();
+  const [onChain, outside] = [referencesIn(books.chain.entries), referencesIn(books.outside.entries)];
+  const uncounted = referencesIn(books.outside.uncounted ?? []);
+  const currencyDoubt = sharesPayment(books.chain.entries, books.outside.entries) ? undefined : books.outside.currencyDoubt;
+  const returns = latestReturnsOf(
+    [...breaks, ...timing].flatMap((each) => each.outside ?? []),
+    outside,
+  );
   const unexpected = [...breaks, ...timing].flatMap((each) => ((each.becomes ?? each.class) === "unexpected" ? (each.chain ?? []) : []));
   const lookalikes = new Set(unexpected.map(({ amount, counterparty }) => `${amount} ${amount > 0n ? "" : counterparty}`));
-  const decide = ({ reference, amount, counterparty }: Entry): Repair | string => {
+  const decide = ({ reference, amount, counterparty, timeMs, doubt = currencyDoubt }: Entry): Repair | string => {
     if (reference === undefined) return "it has no reference";
     const isCredit = amount > 0n;
-    const key = keyOfRepair({ reference, isCredit });
+    const [key, opposite] = [keyOfRepair({ reference, isCredit }), keyOfRepair({ reference, isCredit: !isCredit })];
     const to = isCredit ? parties.account : counterparty;
     if (to === undefined) return "it names no account to pay";
     if (to === parties.float || (!isCredit && to === parties.account)) return "it names the account itself or the float as the payee";
     if (onChain.has(key) || outside.get(key) !== 1) return "another entry has its reference";
     if (lookalikes.has(`${amount} ${isCredit ? "" : to}`)) return "the chain has an unexpected payment of this amount, which may be it";
-    return { reference, isCredit, to, amount: isCredit ? amount : -amount };
+    if ([onChain, outside, uncounted].some((keys) => keys.has(opposite))) return "its reference also occurs in the other direction";
+    const returned = returns.get(!isCredit);
+    if (returned !== undefined && lastMsOf(returned) >= timeMs) return `the return in ${returned.position} may have taken it back`;
+    return doubt ?? { reference, isCredit, to, amount: isCredit ? amount : -amount };
   };
   return new Map(missing.map((entry) => [entry, decide(entry)]));
 }
 
-function referencesIn(book: Book): ReadonlyMap<string, number> {
+/** A payment that both books have with one reference and amount shows that they count in one currency. */
+function sharesPayment(chain: readonly Entry[], outside: readonly Entry[]): boolean {
+  const payments = new Set(chain.flatMap(({ reference, amount }) => (reference === undefined ? [] : `${reference} ${amount}`)));
+  return outside.some(({ reference, amount }) => payments.has(`${reference} ${amount}`));
+}
+
+/** By whether it is a credit, the latest return that does not name its original. Its amount says little, since it may include a fee. */
+function latestReturnsOf(entries: readonly Entry[], references: ReadonlyMap<string, number>): ReadonlyMap<boolean, Entry> {
+  const returns = entries.filter(
+    ({ isReversal, mayBeReversal, reference = 0, amount }) =>
+      (isReversal || mayBeReversal) && !references.has(keyOfRepair({ reference, isCredit: amount < 0n })),
+  );
+  return new Map(returns.sort((a, b) => a.timeMs - b.timeMs).map((entry) => [entry.amount > 0n, entry]));
+}
+
+function referencesIn(entries: readonly Pick<Entry, "reference" | "amount">[]): ReadonlyMap<string, number> {
   const counts = new Map<string, number>();
-  for (const { reference, amount } of book.status === "known" ? book.entries : []) {
+  for (const { reference, amount } of entries) {
     if (reference === undefined) continue;
     const key = keyOfRepair({ reference, isCredit: amount > 0n });
     counts.set(key, (counts.get(key) ?? 0) + 1);

@@ -1,104 +1,153 @@
 /** BR27 Turns the rows of a CSV statement or of a view into entries and balances. A row that cannot be read stops the whole book, because
  *  a row that is left out would be reported as a break. */
 
-import { InputError } from "../../../types/assets/units.ts";
-import { isMissing } from "../../oracles/prices/cells.ts";
-import type { Entry } from "./book.ts";
-import type { Columns, Role } from "./columns.ts";
+import { formatUnits, InputError } from "../../../types/assets/units.ts";
+import { dayAt, splitZone, UTC } from "../../oracles/prices/zones.ts";
+import type { Entry, KnownBook } from "./book.ts";
+import { parseColumnChoice } from "./columns.ts";
 import {
   type BookContent,
-  balancesOf,
   checkEntryCount,
   chosenOf,
   counted,
-  type Posting,
+  listed,
+  quoted,
   type ReadOptions,
   shortened,
+  tallied,
   textOf,
+  wantedCurrencyOf,
 } from "./reading.ts";
-import { amountReaderOf, cellReferenceOf, counterpartyOf, timeReaderOf, type Value, valueError } from "./values.ts";
+import { BOOKED, cellOf, DEBIT, NOT_BOOKED, nameOf, RETURN, type Row, type Table, wordSetOf } from "./rows.ts";
+import { findInSpares, withSpareRoles } from "./spare_columns.ts";
+import { amountsOf, checkBalances, feeOf } from "./table_amounts.ts";
+import { currenciesOf, scaleOf, unitDoubtOf, zoneReaderOf } from "./table_units.ts";
+import {
+  amountReaderOf,
+  cellReferenceOf,
+  counterpartyOf,
+  referenceOf,
+  signedTextOf,
+  type Time,
+  timeReaderOf,
+  type Value,
+  valueError,
+} from "./values.ts";
 
-export interface Row {
-  readonly position: string;
-  readonly cells: readonly string[];
+export interface TableContent {
+  readonly book: Omit<BookContent, "cutOffMs">;
+  /** From the start of the first row's day to the end of the last row's, each in its zone. Undefined without rows. */
+  readonly days: { readonly firstMs: number; readonly lastMs: number } | undefined;
 }
 
-export interface Table {
-  readonly columns: Columns;
-  readonly rows: readonly Row[];
-  /** Balances that stand beside the rows. */
-  readonly opening?: Value | undefined;
-  readonly closing?: Value | undefined;
-}
-
-type Cell = (row: Row, role: Role) => Value;
-
-const NOT_BOOKED = /^(pending|pdng|vorgemerkt|umsatz vorgemerkt|scheduled|declined|rejected|failed|cancell?ed|reverted|void(ed)?)$/i;
-const BOOKED =
-  /^(book|booked|gebucht|umsatz gebucht|posted|cleared|settled|complete|completed|executed|reconciled|paid|succeeded|success(ful)?|ok)$/i;
-const DEBIT = /^(d|dr|db|dbit|debit|s|soll|af|out|outgoing|withdrawal|-)$/i;
-const CREDIT = /^(c|cr|crdt|credit|h|haben|bij|in|incoming|deposit|\+)$/i;
-const CURRENCY_SIGNS: ReadonlyMap<string, string> = new Map([
-  ["€", "EUR"],
-  ["£", "GBP"],
-]);
+const NO_DIRECTION = "no sign, direction or balance shows that it is a credit (state that with --unsigned credit or debit)";
 
 /** Throws InputError that names the row. */
-export function readTable(table: Table, options: ReadOptions): Omit<BookContent, "cutOffMs"> {
-  checkEntryCount(table.rows.length);
-  const { columns } = table;
-  const cell: Cell = ({ cells, position }, role) => {
-    const text = cells[columns[role] ?? cells.length] ?? "";
-    const isNeeded = role === "time" || role === "amount" || role === "direction";
-    return { text: !isNeeded && isMissing(text) ? "" : text, position };
-  };
-  const booked = bookedOf(table, cell, options);
-  const rows = chosenOf(booked, options, (row) => {
-    const currency = cell(row, "currency").text.toUpperCase();
-    return { account: cell(row, "account").text, currencies: currency === "" ? [] : [CURRENCY_SIGNS.get(currency) ?? currency] };
-  });
-  const figures = (["amount", "debit", "credit", "balance"] as const).filter((role) => columns[role] !== undefined);
-  const stated = [table.opening, table.closing].filter((each) => each !== undefined);
-  const unitsOf = amountReaderOf([...figures.flatMap((role) => rows.map((row) => cell(row, role))), ...stated], options);
-  const amounts = columns.amount === undefined ? sidedAmountsOf(rows, cell, unitsOf) : directedAmountsOf(table, rows, cell, unitsOf);
-  const stamps = rows.map((row): Value => {
-    const [{ text, position }, clock] = [cell(row, "time"), cell(row, "clock").text];
-    return { text: /^\d\d?:/.test(clock) && !text.includes(":") ? `${text} ${clock}` : text, position };
-  });
-  const timeOf = timeReaderOf(stamps, options);
-  const entries = rows.map((row, at) => entryOf(row, cell, { amount: amounts[at] ?? 0n, ...timeOf(stamps[at] as Value) }));
-  const postings = rows.map((row, at) => {
-    const [{ amount, timeMs }, balance] = [entries[at] as Entry, cell(row, "balance")];
-    return { amount, timeMs, balance: balance.text === "" ? undefined : unitsOf(balance), what: `the balance in ${row.position}` };
-  });
-  const [first = [], last = []] = [table.opening, table.closing].map((value) =>
-    value === undefined ? [] : [{ balance: unitsOf(value), what: `the balance in ${value.position}` }],
-  );
-  const checks = ordersOf(postings).map((order) => balancesOf([...first, ...order, ...last]));
-  const unusable = rows.filter((row, at) => !/^0*$/.test(cell(row, "reference").text) && entries[at]?.reference === undefined);
-  return {
+export function readTable(given: Table, options: ReadOptions): TableContent {
+  checkEntryCount(given.rows.length);
+  const whole = withSpareRoles(given, options);
+  const booked = bookedOf(whole, options);
+  const currencies = currenciesOf({ ...whole, rows: booked }, options);
+  const rows = chosenOf(booked, options, (row) => ({
+    account: cellOf(whole, row, "account").text,
+    currencies: currencies.get(row)?.currencies ?? [],
+  }));
+  const table = { ...whole, rows };
+  const { times, days } = timesOf(table, options);
+  const { entries, notes, ...balances } = figuresOf(table, times, options);
+  const isCertain = options.currency !== undefined || table.isMadeForReader || rows.every((row) => currencies.get(row)?.isCertain);
+  const wanted = wantedCurrencyOf(options);
+  const unusable = rows.filter((row, at) => !/^0*$/.test(cellOf(table, row, "reference").text) && entries[at]?.reference === undefined);
+  const book = {
     entries,
-    ...checks.reduce((best, each) => (each.discrepancies.length < best.discrepancies.length ? each : best)),
+    ...balances,
+    currencyDoubt: isCertain ? undefined : `the book does not say that it is in ${wanted} (state its currency with --currency)`,
+    uncounted: uncountedOf(whole, new Set(booked), options),
     notes: [
-      ...counted("Rows left out as not booked", table.rows.length - booked.length),
+      ...counted("Rows left out as not booked", whole.rows.length - booked.length),
       ...counted("Rows left out for another account or currency", booked.length - rows.length),
       ...counted("Rows matched by amount, since their reference is no number from 1 to 2^53 - 1", unusable.length),
-      ...(columns.reference === undefined ? ["No column holds references, so entries are matched by amount."] : []),
+      ...(table.columns.reference === undefined ? ["No column holds references, so entries are matched by amount."] : []),
+      ...notes,
     ],
   };
+  return { book, days };
+}
+
+function timesOf(table: Table, options: ReadOptions): { readonly times: readonly Time[]; readonly days: TableContent["days"] } {
+  const stamps = table.rows.map((row): Value => {
+    const [{ text, position }, clock] = [cellOf(table, row, "time"), cellOf(table, row, "clock").text];
+    return { text: /^\d\d?:/.test(clock) && !text.includes(":") ? `${text} ${clock}` : text, position };
+  });
+  const [timeOf, zones] = [timeReaderOf(stamps, options), table.rows.map(zoneReaderOf(table, options))];
+  const times = stamps.map((stamp, at) => timeOf(stamp, zones[at]));
+  if (times.length === 0) return { times, days: undefined };
+  const msAt = (at: number): number => (times[at] as Time).timeMs;
+  const dayOfLatest = (sign: number) => {
+    const row = times.reduce((best, _, at) => (sign * msAt(at) > sign * msAt(best) ? at : best), 0);
+    return dayAt(msAt(row), zones[row] ?? splitZone((stamps[row] as Value).text).zone ?? UTC);
+  };
+  return { times, days: { firstMs: dayOfLatest(-1).firstMs, lastMs: dayOfLatest(1).lastMs } };
+}
+
+/** The entries with their doubts (BR22), and the balances. */
+function figuresOf(
+  table: Table,
+  times: readonly Time[],
+  options: ReadOptions,
+): Pick<KnownBook, "entries" | "opening" | "closing" | "discrepancies" | "unlisted"> & { readonly notes: readonly string[] } {
+  const { rows, columns } = table;
+  const roles = (["amount", "debit", "credit", "balance"] as const).filter((role) => columns[role] !== undefined);
+  const stated = [table.opening, table.closing].filter((each) => each !== undefined);
+  const scale = scaleOf(table, options);
+  const unitsOf = amountReaderOf([...roles.flatMap((role) => rows.map((row) => cellOf(table, row, role))), ...stated], {
+    ...options,
+    scale,
+  });
+  const { amounts, isAssumed } = amountsOf(table, unitsOf, options);
+  const fees = rows.map((row) => feeOf(cellOf(table, row, "fee"), unitsOf));
+  const plain = rows.map((row, at) => entryOf(table, row, { amount: amounts[at] ?? 0n, ...(times[at] as Time) }));
+  const { balances, unlisted, confirmed } = checkBalances(table, { entries: plain, fees: fees.map((fee) => fee ?? 0n), unitsOf });
+  const [spares, unitDoubt] = [findInSpares(table, options), unitDoubtOf(table, options)];
+  // Who names the amount's column has chosen between gross and net.
+  const feeDoubt = parseColumnChoice(options.columns).has("amount")
+    ? undefined
+    : `it has a fee in ${quoted(nameOf(table, "fee"))}, so the gross or the net amount may be owed (--columns fee= pays it as it stands)`;
+  // Running balances that all agree are those of one account.
+  const accountDoubt = confirmed.size > 0 && confirmed.size >= rows.length - 1 ? undefined : spares.accountDoubt;
+  const entries = plain.map((entry, at) => {
+    const doubt =
+      (isAssumed && !table.isMadeForReader && !confirmed.has(at) ? NO_DIRECTION : undefined) ??
+      unitDoubt ??
+      accountDoubt ??
+      spares.doubtOf(rows[at] as Row, entry.amount) ??
+      (fees[at] === 0n ? undefined : feeDoubt);
+    return doubt === undefined ? entry : { ...entry, doubt };
+  });
+  const notes = [
+    ...(scale === 0 ? [] : [`An amount of 1 was read as ${scale < 0 ? formatUnits(1n, -scale) : 10n ** BigInt(scale)}.`]),
+    ...counted(`Fees in ${quoted(nameOf(table, "fee"))} that are not compared`, fees.filter((fee) => fee !== 0n).length),
+    ...(unlisted === 0n ? [] : [`The fees come on top, and change the balance by ${formatUnits(unlisted, options.asset.decimals)}.`]),
+    ...(spares.names.length === 0 ? [] : [`Columns that were not used: ${listed(spares.names)}.`]),
+    ...tallied(entries.flatMap(({ doubt }) => (doubt === undefined ? [] : `Rows in doubt, each since ${doubt}`))),
+  ];
+  return { entries, ...balances, unlisted, notes };
 }
 
 /** A row that counts by mistake is `missing`, and a repair would pay it. So a status that is not known stops the book. */
-function bookedOf({ rows, columns }: Table, cell: Cell, options: ReadOptions): readonly Row[] {
+function bookedOf(table: Table, options: ReadOptions): readonly Row[] {
+  // Some banks write "Pending" in the place of the date.
+  const rows = table.rows.filter((row) => !NOT_BOOKED.test(cellOf(table, row, "time").text));
   if (options.booked !== undefined) {
-    if (columns.status === undefined) throw new InputError("it has no status column for --booked; name one with --columns status=NAME");
-    const words = new Set(options.booked.split(",").map((word) => word.trim().toLowerCase()));
-    return rows.filter((row) => words.has(cell(row, "status").text.toLowerCase()));
+    if (table.columns.status === undefined)
+      throw new InputError("it has no status column for --booked; name one with --columns status=NAME");
+    const words = wordSetOf(options.booked);
+    return rows.filter((row) => words.has(cellOf(table, row, "status").text.toLowerCase()));
   }
   // Some banks mark only the rows that are not booked, and some only those that are.
-  const isBlankBooked = !rows.some((row) => BOOKED.test(cell(row, "status").text));
+  const isBlankBooked = !rows.some((row) => BOOKED.test(cellOf(table, row, "status").text));
   return rows.filter((row) => {
-    const { text, position } = cell(row, "status");
+    const { text, position } = cellOf(table, row, "status");
     if (NOT_BOOKED.test(text)) return false;
     if (BOOKED.test(text) || (text === "" && isBlankBooked)) return true;
     const advice = "list those that mean booked with --booked WORD,WORD, or ignore the column with --columns status=";
@@ -106,53 +155,33 @@ function bookedOf({ rows, columns }: Table, cell: Cell, options: ReadOptions): r
   });
 }
 
-function entryOf(row: Row, cell: Cell, figures: Pick<Entry, "amount" | "timeMs" | "isWholeDay">): Entry {
-  const [referenceCell, counterpartyCell] = [cell(row, "reference"), cell(row, "counterparty")];
+/** BR22: the references and directions of the rows that are not booked. A row whose status is a return may repeat its original's sign. */
+function uncountedOf(table: Table, booked: ReadonlySet<Row>, options: ReadOptions): NonNullable<KnownBook["uncounted"]> {
+  const debitWords = wordSetOf(options.debitWords ?? "-");
+  return table.rows.flatMap((row) => {
+    const reference = booked.has(row) ? undefined : referenceOf(cellOf(table, row, "reference").text);
+    if (reference === undefined) return [];
+    const words = [cellOf(table, row, "direction").text, cellOf(table, row, "type").text];
+    const number = signedTextOf(cellOf(table, row, "amount").text, options);
+    const isDebit =
+      (options.unsigned === "debit" ? !number.startsWith("+") : number.startsWith("-")) ||
+      /[1-9]/.test(cellOf(table, row, "debit").text) ||
+      words.some((word) => DEBIT.test(word) || debitWords.has(word.toLowerCase()));
+    const amounts = RETURN.test(cellOf(table, row, "status").text) ? [-1n, 1n] : [isDebit ? -1n : 1n];
+    return amounts.map((amount) => ({ reference, amount }));
+  });
+}
+
+function entryOf(table: Table, row: Row, figures: Time & Pick<Entry, "amount">): Entry {
+  const [referenceCell, counterpartyCell] = [cellOf(table, row, "reference"), cellOf(table, row, "counterparty")];
   const [reference, counterparty] = [cellReferenceOf(referenceCell), counterpartyOf(counterpartyCell)];
+  const [type, description] = [cellOf(table, row, "type").text, cellOf(table, row, "text").text];
   const text = textOf([
     counterparty === undefined ? counterpartyCell.text : "",
     reference === undefined && referenceCell.text !== "0" ? referenceCell.text : "",
-    cell(row, "text").text,
+    description,
   ]);
-  return { position: row.position, id: shortened(cell(row, "id").text) || undefined, ...figures, reference, counterparty, text };
-}
-
-/** Running balances may follow the rows up or down, and in the order of their times or of the table. */
-function ordersOf(postings: readonly (Posting & { readonly timeMs: number })[]): readonly (readonly Posting[])[] {
-  if (postings.every(({ balance }) => balance === undefined)) return [postings];
-  const orders = [postings, postings.toReversed()];
-  return [...orders.map((order) => order.toSorted((a, b) => a.timeMs - b.timeMs)), ...orders];
-}
-
-/** One column of amounts, which are signed or have their direction in another. */
-function directedAmountsOf({ columns }: Table, rows: readonly Row[], cell: Cell, unitsOf: (value: Value) => bigint): bigint[] {
-  const amounts = rows.map((row) => unitsOf(cell(row, "amount")));
-  const isSigned = amounts.some((amount) => amount < 0n);
-  const role = columns.direction === undefined ? "type" : "direction";
-  // A column "type" may hold anything.
-  if (role === "type" && (isSigned || !rows.some((row) => DEBIT.test(cell(row, role).text)))) return amounts;
-  return rows.map((row, at) => {
-    const [amount = 0n, direction] = [amounts[at], cell(row, role)];
-    const isDebit = DEBIT.test(direction.text);
-    if (!isDebit && !CREDIT.test(direction.text))
-      throw valueError(direction, `is neither debit nor credit; if the amounts are signed, add --columns ${role}=`);
-    if (isSigned && amount !== 0n && isDebit !== amount < 0n)
-      throw valueError(cell(row, "amount"), "has a sign that contradicts its direction; to go by signs, add --columns direction=,type=");
-    return isDebit && !isSigned ? -amount : amount;
-  });
-}
-
-/** A column of debits, all with a minus or all without, and one of credits. */
-function sidedAmountsOf(rows: readonly Row[], cell: Cell, unitsOf: (value: Value) => bigint): bigint[] {
-  let hasMinus: boolean | undefined;
-  return rows.map((row) => {
-    const sides = [cell(row, "debit"), cell(row, "credit")] as const;
-    if (sides.every(({ text }) => text === "")) throw valueError(sides[0], "is no amount: the row has neither a debit nor a credit");
-    const [debit = 0n, credit = 0n] = sides.map((value) => (value.text === "" ? 0n : unitsOf(value)));
-    if (debit === 0n) return credit;
-    if (credit !== 0n) throw valueError(sides[0], "is a debit in a row that also has a credit; give each a row");
-    hasMinus ??= debit < 0n;
-    if (hasMinus !== debit < 0n) throw valueError(sides[0], "has another sign than the debits above it; write a refund as a credit");
-    return hasMinus ? debit : -debit;
-  });
+  const id = shortened(cellOf(table, row, "id").text) || undefined;
+  const isReversal = RETURN.test(type) || undefined;
+  return { position: row.position, id, ...figures, reference, counterparty, isReversal, mayBeReversal: RETURN.test(description), text };
 }

@@ -3,7 +3,9 @@
 import { InputError } from "../../../types/assets/units.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import { type DateOrder, type DecimalMark, dateMsOf, numberTextOf, SERIAL_DAYS } from "../../oracles/prices/cells.ts";
-import { DAY_MS } from "./book.ts";
+import { dayAt, instantsOf, splitZone, UTC, type Zone } from "../../oracles/prices/zones.ts";
+import { DAY_MS, type Entry } from "./book.ts";
+import { splitCurrency } from "./currencies.ts";
 import { quoted, type ReadOptions } from "./reading.ts";
 
 /** A cell or an element. */
@@ -13,10 +15,7 @@ export interface Value {
   readonly position: string;
 }
 
-export interface Time {
-  readonly timeMs: number;
-  readonly isWholeDay: boolean;
-}
+export type Time = Pick<Entry, "timeMs" | "isWholeDay" | "day">;
 
 /** Twice the digits of the largest amount. */
 const VALUE_CHARACTERS_MAX = 80;
@@ -24,30 +23,30 @@ const VALUE_CHARACTERS_MAX = 80;
 export const valueError = ({ text, position }: Value, what: string): InputError => new InputError(`${position}: ${quoted(text)} ${what}`);
 
 /** The units of a number such as "-12.50" or "1e-5". Throws InputError if it is none, or finer than the asset. */
-export function unitsOf(number: string, value: Value, { asset }: ReadOptions): bigint {
+export function unitsOf(number: string, value: Value, { asset }: ReadOptions, scale = 0): bigint {
   const [, sign, whole = "", fraction = "", exponent = "0"] = /^([+-]?)(\d{0,40})(?:\.(\d{0,40}))?(?:e([+-]?\d\d?))?$/i.exec(number) ?? [];
   if (whole + fraction === "") throw valueError(value, "is no amount");
-  const shift = asset.decimals + Number(exponent) - fraction.length;
+  const shift = asset.decimals + scale + Number(exponent) - fraction.length;
   if (Number(exponent) > fraction.length) throw valueError(value, "may have lost digits in a spreadsheet; save the column with all digits");
-  const [digits, scale] = [BigInt(whole + fraction), 10n ** BigInt(Math.abs(shift))];
-  if (shift < 0 && digits % scale !== 0n) throw valueError(value, `has more than the ${asset.decimals} decimals of ${asset.symbol}`);
-  return (sign === "-" ? -1n : 1n) * (shift < 0 ? digits / scale : digits * scale);
+  const [digits, factor] = [BigInt(whole + fraction), 10n ** BigInt(Math.abs(shift))];
+  if (shift < 0 && digits % factor !== 0n) throw valueError(value, `has more than the ${asset.decimals} decimals of ${asset.symbol}`);
+  return (sign === "-" ? -1n : 1n) * (shift < 0 ? digits / factor : digits * factor);
 }
 
-/** The number without the currency, and with a minus in front for "(5)", "5-" and "5 DR". */
-function signedTextOf(text: string, { asset, currency = asset.symbol }: ReadOptions): string {
+/** The number without the currency, which `splitCurrency` gives. A minus is in front for "(5)", "5-" and "5 DR", and a plus for "5 CR". */
+export function signedTextOf(text: string, options: ReadOptions): string {
   if (/^-?[\d.,]*$/.test(text)) return text;
-  const plain = text.normalize("NFKC").toUpperCase().replace(currency.toUpperCase(), "").replace(/[−–]/, "-").replace(/^'/, "");
-  const bare = plain.replace(/\s|US\$|[$€£¥]/g, "");
+  const bare = splitCurrency(text, options).rest.replace(/[−–]/, "-").replace(/^'|\s/g, "");
   const [, bracketed, debit, credit] = /^(?:\((.*)\)|(.*\d)(?:-|DR?|DB|S)|(.*\d)(?:\+|CR?|H))$/.exec(bare) ?? [];
   const negative = bracketed ?? debit;
-  return negative === undefined ? (credit ?? bare) : `-${negative}`;
+  if (negative !== undefined) return `-${negative}`;
+  return credit === undefined ? bare : `+${credit.replace(/^\+/, "")}`;
 }
 
 /** Undefined if the text is no number with this mark. */
 function numberWith(text: string, mark: DecimalMark, options: ReadOptions): string | undefined {
   const signed = text.length > VALUE_CHARACTERS_MAX ? "" : signedTextOf(text, options);
-  // What is left of letters names another currency.
+  // What is left of letters is a unit that is not known.
   return /[A-DF-Z]/.test(signed) ? undefined : numberTextOf(signed, mark);
 }
 
@@ -66,49 +65,54 @@ export function amountReaderOf(values: readonly Value[], options: ReadOptions): 
     if (number === undefined) throw valueError(value, `is no amount in ${options.currency ?? options.asset.symbol}`);
     if (mark === undefined && number !== numberWith(value.text, ",", options))
       throw valueError(value, "may have decimals or thousands; add --decimal-mark point or --decimal-mark comma");
-    return unitsOf(number, value, options);
+    return unitsOf(number, value, options, options.scale);
   };
 }
 
 const GERMAN_MONTHS: Readonly<Record<string, string>> = { mär: "mar", mrz: "mar", mai: "may", okt: "oct", dez: "dec" };
 
-/** Undefined if the text is no date in this order. */
-export function timeOf(text: string, order: DateOrder, offsetMs = 0): Time | undefined {
+/** Undefined if the text is no date in this order. `given` is the zone of a text that names none. */
+export function timeOf(text: string, order: DateOrder, given: Zone = UTC): Time | undefined {
   if (text.length > VALUE_CHARACTERS_MAX) return undefined;
   if (/^1\d{9}(\d{3}|\.\d+)?$/.test(text))
     return { timeMs: Math.round(Number(text) * (/^\d{13}$/.test(text) ? 1 : 1_000)), isWholeDay: false };
   const days = /^\d{5}([.,]\d+)?$/.test(text) ? Number(text.replace(",", ".")) : 0;
   if (days >= SERIAL_DAYS.of1970 && days < SERIAL_DAYS.of2100)
-    return { timeMs: Math.round((days - SERIAL_DAYS.of1970) * 86_400) * 1_000 - offsetMs, isWholeDay: Number.isInteger(days) };
-  const plain = text
-    .replace(/\s+/g, " ")
-    .replace(/^'|^(mon|tue|wed|thu|fri|sat|sun)[a-z]*\.?,? |(?<=\d)(st|nd|rd|th)\b/gi, "")
+    return timeIn(given, { localMs: Math.round((days - SERIAL_DAYS.of1970) * 86_400) * 1_000, isWholeDay: Number.isInteger(days) });
+  const { local, zone } = splitZone(text.replace(/\s+/g, " "));
+  const plain = local
+    .replace(/^'|^(mon|tue|wed|thu|fri|sat|sun)[a-z]*\.?,? |(?<=\d)(st|nd|rd|th)\b|(?<=\.\d+)\.$/gi, "")
     .replace(/mär|mrz|mai|okt|dez/i, (name) => GERMAN_MONTHS[name.toLowerCase()] ?? name)
     .replace(/^(20\d\d)(\d\d)(\d\d)\b/, "$1-$2-$3");
-  const timeMs = /^\d\d?:/.test(plain) ? undefined : dateMsOf(plain, order);
-  if (timeMs === undefined) return undefined;
-  const hasZone = /:\d\d.*(Z|UTC|GMT|[+-]\d\d(:?\d\d)?)$/i.test(plain);
+  const localMs = /^\d\d?:/.test(plain) ? undefined : dateMsOf(plain, order);
+  if (localMs === undefined) return undefined;
   // Spreadsheets and databases write a date as its midnight.
-  const isWholeDay = !plain.includes(":") || (!hasZone && timeMs % DAY_MS === 0);
-  return { timeMs: hasZone ? timeMs : timeMs - offsetMs, isWholeDay };
+  return timeIn(zone ?? given, { localMs, isWholeDay: zone === undefined && localMs % DAY_MS === 0 });
+}
+
+/** Of two times that the zone's clocks show alike, the first. */
+function timeIn(zone: Zone, { localMs, isWholeDay }: { readonly localMs: number; readonly isWholeDay: boolean }): Time {
+  const [timeMs] = instantsOf(localMs, zone);
+  if (!isWholeDay || zone === UTC) return { timeMs, isWholeDay };
+  return { timeMs, isWholeDay, day: { date: new Date(localMs).toISOString().slice(0, 10), lastMs: dayAt(timeMs, zone).lastMs } };
 }
 
 export const isTime = (text: string): boolean => (timeOf(text, "dayFirst") ?? timeOf(text, "monthFirst")) !== undefined;
 
 /** Reads the times of one table. `values` are all of them: one that has only one reading decides the order for the others. */
-export function timeReaderOf(values: readonly Value[], { dateOrder, offsetMs }: ReadOptions): (value: Value) => Time {
+export function timeReaderOf(values: readonly Value[], { dateOrder }: ReadOptions): (value: Value, zone: Zone | undefined) => Time {
   const ordersOf = ({ text }: Value): DateOrder[] =>
     /^\d{4}/.test(text) ? [] : (["dayFirst", "monthFirst"] as const).filter((each) => timeOf(text, each) !== undefined);
   const decisive = dateOrder === undefined ? values.find((value) => ordersOf(value).length === 1) : undefined;
   const order = dateOrder ?? (decisive === undefined ? undefined : ordersOf(decisive)[0]);
-  return (value) => {
-    const time = timeOf(value.text, order ?? "dayFirst", offsetMs);
+  return (value, zone) => {
+    const time = timeOf(value.text, order ?? "dayFirst", zone);
     if (time === undefined && isTime(value.text)) {
       const like = decisive === undefined ? "" : `, as ${decisive.position} has`;
       throw valueError(value, `does not have the ${order === "dayFirst" ? "day" : "month"} first${like}`);
     }
     if (time === undefined) throw valueError(value, "is no date; write it as 2026-01-31 or 2026-01-31T09:30:00Z");
-    if (order === undefined && !/^\d{4}/.test(value.text) && time.timeMs !== timeOf(value.text, "monthFirst", offsetMs)?.timeMs)
+    if (order === undefined && !/^\d{4}/.test(value.text) && time.timeMs !== timeOf(value.text, "monthFirst", zone)?.timeMs)
       throw valueError(value, "may have the day or the month first; add --date-order dmy or --date-order mdy");
     return time;
   };

@@ -12,6 +12,19 @@ export function childrenOf(node: unknown, ...path: readonly string[]): readonly 
   return path.reduce<readonly unknown[]>((nodes, name) => nodes.flatMap((each) => childOf(each, name) ?? []), [node]);
 }
 
+/** All elements of a name, down to a depth, without looking into those whose names fit `outside`. */
+export function findElements(
+  node: unknown,
+  search: { readonly name: string; readonly depthMax: number; readonly outside: RegExp },
+): unknown[] {
+  if (typeof node !== "object" || node === null || search.depthMax === 0) return [];
+  return Object.keys(node).flatMap((name) => {
+    if (name === search.name) return childrenOf(node, name);
+    const deeper = { ...search, depthMax: search.depthMax - 1 };
+    return search.outside.test(name) ? [] : childrenOf(node, name).flatMap((child) => findElements(child, deeper));
+  });
+}
+
 /** The text of the first element at the path; undefined if it is absent or empty. Only XML's own escapes are replaced. */
 export function textAt(node: unknown, ...path: readonly string[]): string | undefined {
   let found = node;

@@ -38,7 +38,7 @@ export function addReconcile(program: Command, ending: Ending): void {
     .command("reconcile")
     .description("compare the proven movements of an account with an outside book; exits with 3 for breaks")
     .option("--account <id>", "the watched account: 64 hex digits; on a testnet also an index")
-    .requiredOption("--with <book>", "a CSV or camt.053 file, a directory of camt.053 files, pg:VIEW, or bridge:NAME")
+    .requiredOption("--with <book>", "a CSV, camt or MT940 file, a directory of camt or MT940 files, pg:VIEW, or bridge:NAME")
     .option("--peer <url>", "for bridge:NAME: a node of the other chain; default on a testnet: the next cluster")
     .option("--peer-chain <id>", "refuse any other chain at --peer")
     .option(...ASSET_OPTION)

@@ -43,6 +43,15 @@ export const MUTANTS: readonly Mutant[] = [
     what: "A payment that was made under a wrong reference is made again.",
   },
   {
+    ...REPAIRS,
+    file: "modules/statements/books/repairable.ts",
+    name: "repair-pays-returned-payment",
+    rule: "BR22",
+    find: "keys.has(opposite)",
+    replace: "keys.has(opposite) && keys.size < 0",
+    what: "A payment is made although its reference also occurs in the other direction.",
+  },
+  {
     ...JOURNAL,
     name: "movement-survives-rollback",
     rule: "MK27",

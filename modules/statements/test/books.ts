@@ -2,6 +2,8 @@
 
 import type { AccountId } from "../../../types/ids.ts";
 import type { Entry, KnownBook } from "../books/book.ts";
+import { compare } from "../books/compare.ts";
+import { repairsOf } from "../books/repairable.ts";
 
 export const EUR = { symbol: "EUR", decimals: 2 } as const;
 export const START_MS = Date.UTC(2026, 0, 1);
@@ -15,6 +17,13 @@ export const bookOf = (entries: readonly Entry[], rest: Partial<KnownBook> = {})
   cutOffMs: Date.UTC(2026, 5, 1),
   ...rest,
 });
+
+/** For each entry of the book that a chain with `entries` lacks, "pays UNITS" or why a repair does not. */
+export function repairsFor(outside: KnownBook, entries: readonly Entry[] = []): string[] {
+  const comparison = compare({ chain: bookOf(entries), outside }, { graceMs: 0 });
+  const repairs = repairsOf(comparison, { account: partyOf(1), float: partyOf(2) });
+  return [...repairs.values()].map((each) => (typeof each === "string" ? each : `pays ${each.amount}`));
+}
 
 /** `amount` is signed, such as "-12.50". */
 export const camtAmount = (amount: string, currency = "EUR"): string =>

@@ -1,4 +1,4 @@
-/** camt.053 statements, from the bytes of a file to a book. `.ci/run` installs fast-xml-parser. */
+/** camt statements, reports and notifications, from the bytes of a file to a book. `.ci/run` installs fast-xml-parser. */
 
 import { Buffer } from "node:buffer";
 import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
@@ -8,7 +8,7 @@ import t from "tap";
 import { findPeer } from "../../../node/command/peers.ts";
 import { vectorPath } from "../../../test/support/vectors.ts";
 import { readBook } from "../commands/books/read_book.ts";
-import { camtAmount, camtEntry, camtFile, camtPayment, camtStatement, EUR } from "./books.ts";
+import { camtAmount, camtEntry, camtFile, camtPayment, camtStatement, EUR, repairsFor } from "./books.ts";
 
 const skip = findPeer("fast-xml-parser") === undefined && "fast-xml-parser is not installed";
 const directory = mkdtempSync(join(tmpdir(), "sealstone-camt-"));
@@ -97,11 +97,76 @@ t.test("BR28: encodings and prefixes change nothing; entities and damage make th
   const cases = [
     [file.replace("<Document", '<!DOCTYPE d [<!ENTITY a "1">]><Document'), /DOCTYPE/],
     [file.slice(0, file.indexOf("</Stmt>")), /damaged or cut off/],
-    [file.replaceAll("BkToCstmrStmt", "BkToCstmrAcctRpt"), /ask the bank for camt.053/],
+    [file.replaceAll("BkToCstmrStmt", "CstmrCdtTrfInitn"), /ask the bank for camt.053/],
     [file.replace('">1<', '">1,5<'), /entry 1: "1,5" is no amount/],
     [file.replace('">1<', '">1.005<'), /more than the 2 decimals/],
     [file.replace("BOOK", "DONE"), /no status/],
     [file.replace("<Sts>", `${"<a>".repeat(500)}${"</a>".repeat(500)}<Sts>`), /cannot be read/],
   ];
   for (const [content, reason] of cases) t.match(await read(content), { status: "unknown", reason });
+});
+
+const asReport = (file) => file.replaceAll("BkToCstmrStmt", "BkToCstmrAcctRpt").replaceAll("Stmt>", "Rpt>").replaceAll("CLBD", "ITBD");
+const asNotification = (file) =>
+  file
+    .replaceAll("BkToCstmrStmt", "BkToCstmrDbtCdtNtfctn")
+    .replaceAll("Stmt>", "Ntfctn>")
+    .replace(/<Bal>.*<\/Bal>/g, "");
+
+t.test("BR28: a message is found behind an application header, with or without a common root", { skip }, async (t) => {
+  const [declaration, document] = camtFile(dayOf(1)).split(/(?=<Document)/);
+  const header = "<AppHdr><MsgDefIdr>camt.053.001.02</MsgDefIdr></AppHdr>";
+  for (const form of [header + document, `<DataPDU><Body>${header}${document}</Body></DataPDU>`])
+    t.equal(figuresOf(await read(declaration + form)), "100:1");
+});
+
+t.test("BR28: reports may repeat entries or go on from each other, and a lost one is unexplained", { skip }, async (t) => {
+  const [a, b, c] = [1, 2, 3].map((number) => camtEntry("1", camtPayment(number)));
+  const reportsOf = (...lists) => asReport(camtFile(...lists.map(([entries, closing]) => camtStatement(entries, { closing }))));
+  for (const second of [
+    [a, b, b],
+    [b, b],
+  ]) {
+    const book = await read(reportsOf([[a], "1"], [second, "3"]));
+    t.strictSame([figuresOf(book), book.discrepancies], ["100:1 100:2 100:2", []]);
+  }
+  const lost = await read(reportsOf([[a], "1"], [[c], "3"]));
+  t.strictSame(lost.discrepancies, [{ what: "the closing balance of report 2", stated: 300n, computed: 200n }]);
+});
+
+t.test("BR28: notifications are checked by their totals, and give way to statements", { skip }, async (t) => {
+  const notification = asNotification(camtFile(camtStatement([camtEntry("-1", camtPayment(1))])));
+  t.equal(figuresOf(await read(notification)), "-100:1");
+  const totalled = notification.replace("<Ntry>", "<TxsSummry><TtlDbtNtries><Sum>3</Sum></TtlDbtNtries></TxsSummry><Ntry>");
+  t.hasStrict((await read(totalled)).discrepancies, [{ stated: -300n, computed: -100n }]);
+  const header = "<GrpHdr><CreDtTm>2026-01-07T10:00:00Z</CreDtTm><MsgPgntn><PgNb>1</PgNb><LastPgInd>false</LastPgInd></MsgPgntn></GrpHdr>";
+  const undated = await read(notification.replace(/<BookgDt>.*<\/BookgDt>/, "").replace("<Ntfctn>", `${header}<Ntfctn>`));
+  t.equal(undated.entries[0].timeMs, Date.UTC(2026, 0, 7, 10));
+  t.match(undated.notes, [/page that follows notification 1 is missing/, /may not list every entry/]);
+  const both = await read(camtFile(dayOf(1)) + notification);
+  t.strictSame([figuresOf(both), repairsFor(both)], ["100:1", ["its reference also occurs in the other direction"]]);
+});
+
+t.test("BR22, BR28: a payment that the bank has taken back, or is about to, is not repaired", { skip }, async (t) => {
+  const reason = "<RtrInf><Rsn><Cd>AM04</Cd></Rsn></RtrInf>";
+  const code = "<BkTxCd><Domn><Fmly><SubFmlyCd>UPDD</SubFmlyCd></Fmly></Domn></BkTxCd>";
+  const cases = [
+    ["", /^pays 5000$/],
+    [camtEntry("-50", camtPayment(7, reason)), /^$/],
+    [camtEntry("-50", camtPayment(7), { more: code }), /^$/],
+    [camtEntry("-53", camtPayment(7, reason)), /^its reference also occurs in the other direction/],
+    [camtEntry("-50", camtPayment(7), { status: "PDNG" }), /other direction/],
+    [camtEntry("-80", camtPayment(7) + camtPayment(8)), /other direction/],
+    [camtEntry("-53", camtPayment("NOTPROVIDED", reason)), /^the return in statement 1, entry 2 may have/],
+    [camtEntry("-53", camtPayment("NOTPROVIDED", reason), { day: "2026-01-04" }), /pays 5000$/],
+  ];
+  for (const [back, wanted] of cases)
+    t.match(repairsFor(await read(camtFile(camtStatement([camtEntry("50", camtPayment(7)), back])))).join(), wanted);
+});
+
+const BANKS = vectorPath("statements");
+t.test("BR28: files of banks", { skip: skip || (!existsSync(BANKS) && "the samples are not beside this checkout") }, async (t) => {
+  const returns = await readBook(join(BANKS, "ing_return_camt053.xml"), { asset: EUR });
+  t.strictSame([returns.entries.filter(({ isReversal }) => isReversal).length, returns.discrepancies], [2, []]);
+  t.hasStrict(await readBook(join(BANKS, "enveloped_camt053.xml"), { asset: EUR, currency: "USD" }), { status: "known" });
 });

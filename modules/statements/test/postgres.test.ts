@@ -40,6 +40,14 @@ t.test("BR15: a PostgreSQL view", { skip, timeout: 120_000 }, async (t) => {
     t.hasStrict((await read("odd", { columns: 'time=da"y,amount=net' })).entries, [{ amount: 125n, isWholeDay: true }]);
   });
 
+  await t.test("BR91: columns without a role are looked at, and money has no currency of its own", async (t) => {
+    await writer.query(`CREATE VIEW sides AS SELECT now() AS time, 2.5::money AS amount, 'D' AS side;
+      CREATE VIEW kinds AS SELECT now() AS time, 1 AS amount, 'debit' AS kind`);
+    t.hasStrict((await read("sides")).entries, [{ amount: -250n }]);
+    t.match(await read("kinds"), { reason: /"kind" .* may give the direction/ });
+    t.hasStrict(await read("payments"), { currencyDoubt: undefined, entries: [{ doubt: undefined }, { doubt: undefined }] });
+  });
+
   await t.test("BR15: a row that commits out of order is in the next snapshot", async (t) => {
     await slowWriter.query("BEGIN; INSERT INTO payments (amount) VALUES (3)");
     await writer.query("INSERT INTO payments (amount) VALUES (4)");

@@ -105,6 +105,19 @@ t.test("BR17, BR23: without its journal, a repair from before the compared perio
   for (const journal of [first, second]) journal.close();
 });
 
+t.test("BR23: the limit is of any 24 hours, and does not begin anew at midnight or New Year", async (t) => {
+  const old = (reference) => ({ ...entry(reference, -LIMIT), timeMs: START_MS - DAY_MS });
+  const [world, journal] = [createWorld([old(1), old(2)]), openJournal(":memory:", OWNER)];
+  const counts = [];
+  for (const afterMs of [-1, 1, DAY_MS - 1, DAY_MS]) {
+    world.nowMs = START_MS + afterMs;
+    await world.round(journal);
+    counts.push(world.paid.length);
+  }
+  t.same(counts, [1, 1, 1, 2]);
+  journal.close();
+});
+
 t.test("BR17, BR23: a failure that only a node reports still counts against the limit", async (t) => {
   const stateAfter = async (proven) => {
     const error = new ClientError("failed", { type: "executed", reason: "insufficientFunds", advice: "", receipt: { height: 1, proven } });
@@ -122,6 +135,8 @@ t.test("BR22: what the chain may have in another form is left to a person", asyn
     [[entry(1, -1n), entry(1, -2n)], [entry(1, -2n)], /another entry/],
     [[entry(1, -1n), entry(1, -1n)], [], /another entry/],
     [[entry(1, -1n)], [entry(11, -1n)], /may be it/],
+    [[entry(1, 1n)], [entry(1, -5n)], /other direction/],
+    [[entry(1, 1n), entry(1, -5n)], [entry(1, -5n)], /other direction/],
     [[entry(1, -1n)], [entry(11, -1n, partyOf(4))], { to: payee, amount: 1n }],
   ];
   for (const [outside, chain, wanted] of cases) {

@@ -40,7 +40,7 @@ export interface ReconcileOptions extends BookFlags {
   readonly peer?: Client | undefined;
   /** A symbol or a number. Default: the fee asset. */
   readonly asset?: string | number | undefined;
-  /** `bridge:NAME`, `pg:VIEW`, a CSV or camt.053 file, or a directory of camt.053 files. */
+  /** `bridge:NAME`, `pg:VIEW`, a CSV, camt or MT940 file, or a directory of camt or MT940 files. */
   readonly with: string;
   /** How far apart the two books may record one payment. Default: an hour. */
   readonly graceMs?: number | undefined;

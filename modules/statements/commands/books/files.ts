@@ -7,7 +7,8 @@ import { decodeText, readBytes } from "../../../../node/config/text_file.ts";
 import { InputError } from "../../../../types/assets/units.ts";
 import { type CamtDocument, readCamt } from "../../books/camt.ts";
 import { readCsvStatement } from "../../books/csv_statement.ts";
-import { type BookContent, quoted, shortened } from "../../books/reading.ts";
+import { isMt940, readMt940 } from "../../books/mt940.ts";
+import { type BookContent, counted, quoted, shortened } from "../../books/reading.ts";
 import type { BookOptions } from "./options.ts";
 
 /** The part of fast-xml-parser that is used. */
@@ -27,16 +28,21 @@ export interface StatementFile {
 /** Daily statements of over twenty years. */
 const FILES_MAX = 10_000;
 const DIRECTORY_CHARACTERS_MAX = 512 * 1024 * 1024;
+/** Of the statements in a directory. The first that some file has counts. */
+const ENDINGS = [/\.xml$/i, /\.(sta|mt940|940|swi)$/i, /\.txt$/i];
 
-export const isXml = ({ name, text }: StatementFile): boolean => name !== "" || /^\s*</.test(text);
+export const isXml = ({ name, text }: StatementFile): boolean => /\.xml$/i.test(name) || /^\s*</.test(text);
+const prefixOf = ({ name }: StatementFile): string => (name === "" ? "" : `${name}, `);
 
-/** The file, or the XML files of the directory. Throws InputError or CommandFailure. */
+/** The file, or the XML files of the directory, or else its MT940 files. Throws InputError or CommandFailure. */
 export async function readFiles(path: string, options: BookOptions): Promise<readonly StatementFile[]> {
   const found = await stat(path).catch(() => undefined);
   if (found === undefined || found.isFile()) return [await readOne(path, "", options)];
   if (!found.isDirectory()) throw new InputError("it is neither a file nor a directory; save the statement as a file");
-  const names = (await readdir(path)).filter((name) => /^[^.].*\.xml$/i.test(name)).sort();
-  if (names.length === 0) throw new InputError("the directory has no .xml file; name a CSV statement by its own path");
+  const all = (await readdir(path)).filter((name) => !name.startsWith(".")).sort();
+  const names = ENDINGS.map((ending) => all.filter((name) => ending.test(name))).find(({ length }) => length > 0);
+  if (names === undefined)
+    throw new InputError("the directory has no .xml, .sta, .mt940, .940, .swi or .txt file; name another statement by its own path");
   const files: StatementFile[] = [];
   let characters = 0;
   for (const name of names) {
@@ -47,7 +53,8 @@ export async function readFiles(path: string, options: BookOptions): Promise<rea
         `the directory has over ${FILES_MAX} statements or ${DIRECTORY_CHARACTERS_MAX / 2 ** 20} MiB; move old ones away`,
       );
   }
-  return files;
+  const notes = counted("Files left out for the endings of their names", all.length - names.length);
+  return files.map((file) => ({ ...file, notes: [...file.notes, ...notes] }));
 }
 
 async function readOne(path: string, name: string, { encoding }: BookOptions): Promise<StatementFile> {
@@ -57,6 +64,8 @@ async function readOne(path: string, name: string, { encoding }: BookOptions): P
   const start = new TextDecoder("windows-1252").decode(bytes.subarray(0, 200));
   const it = name === "" ? "it" : name;
   if (/^(PK\p{Cc}|%PDF|ÐÏ|\p{Cc}‹)/u.test(start)) throw new InputError(`${it} is a workbook, a PDF or an archive; save it as CSV or XML`);
+  if (/^\W*(OFXHEADER|Type:(Bank|CCard))|<\?OFX/.test(start))
+    throw new InputError(`${it} is in OFX or QIF, which are not read; save it as CSV, camt or MT940`);
   const unicode = decodeText(bytes);
   if (unicode.ok && encoding === undefined) return { name, text: unicode.text, savedMs, notes: [] };
   if (!unicode.ok && encoding === undefined && bytes.includes(0)) throw new InputError(`${it} ${unicode.message}`);
@@ -73,10 +82,15 @@ async function readOne(path: string, name: string, { encoding }: BookOptions): P
 /** `library` is needed for XML. Throws InputError. */
 export function contentOf(files: readonly StatementFile[], library: XmlLibrary | undefined, options: BookOptions): BookContent {
   const savedMs = Math.max(...files.map((file) => file.savedMs));
-  const content =
-    library === undefined
-      ? readCsvStatement(files[0]?.text ?? "", { ...options, savedMs })
-      : readCamt(documentsOf(files, library), { ...options, savedMs });
+  const [{ name, text }, given] = [files[0] as StatementFile, { ...options, savedMs }];
+  let content: BookContent;
+  if (library !== undefined) content = readCamt(documentsOf(files, library), given);
+  else if (name === "" && !isMt940(text)) content = readCsvStatement(text, given);
+  else
+    content = readMt940(
+      files.map((file) => ({ text: file.text, prefix: prefixOf(file) })),
+      given,
+    );
   return { ...content, notes: [...new Set(files.flatMap(({ notes }) => notes)), ...(content.notes ?? [])] };
 }
 
@@ -92,8 +106,9 @@ function* documentsOf(files: readonly StatementFile[], { XMLParser, XMLValidator
     jPath: false,
   });
   for (const file of files) {
-    const [text, prefix] = [file.text.trimStart(), file.name === "" ? "" : `${file.name}, `];
-    if (/<!(DOCTYPE|ENTITY)/i.test(text)) throw new InputError(`${prefix}a DOCTYPE is not allowed in camt.053`);
+    // An application header and its document may stand side by side, without a common root.
+    const [text, prefix] = [`<file>${file.text.replace(/<\?xml\s[^<>]*\?>/g, "")}</file>`, prefixOf(file)];
+    if (/<!(DOCTYPE|ENTITY)/i.test(text)) throw new InputError(`${prefix}a DOCTYPE is not allowed in camt`);
     const result = XMLValidator.validate(text);
     if (result !== true)
       throw new InputError(`${prefix}line ${result.err.line}: the XML is damaged or cut off: ${shortened(result.err.msg)}`);

@@ -4,7 +4,7 @@ import { createRequire } from "node:module";
 import { CommandFailure } from "../../../../node/command/failure.ts";
 import { findPeer } from "../../../../node/command/peers.ts";
 
-const USES = { pg: "a PostgreSQL view", "fast-xml-parser": "camt.053" } as const;
+const USES = { pg: "a PostgreSQL view", "fast-xml-parser": "camt" } as const;
 
 /** Throws CommandFailure "environment" if the library is not installed. */
 export function loadLibrary(name: keyof typeof USES): unknown {

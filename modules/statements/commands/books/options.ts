@@ -3,7 +3,8 @@
 import { type Command, Option } from "commander";
 import { usageFailure } from "../../../../node/command/failure.ts";
 import { InputError } from "../../../../types/assets/units.ts";
-import { DAY_MS } from "../../books/book.ts";
+import { fixedZoneOf, type Zone, zoneOf } from "../../../oracles/prices/zones.ts";
+import { lastMsOf } from "../../books/book.ts";
 import { parseColumnChoice } from "../../books/columns.ts";
 import { type BookAsset, quoted, type ReadOptions } from "../../books/reading.ts";
 import { timeOf } from "../../books/values.ts";
@@ -18,6 +19,10 @@ export interface BookFlags {
   readonly dateOrder?: "dmy" | "mdy" | undefined;
   readonly encoding?: string | undefined;
   readonly utcOffset?: string | undefined;
+  readonly timeZone?: string | undefined;
+  readonly unsigned?: "credit" | "debit" | undefined;
+  readonly debitWords?: string | undefined;
+  readonly unit?: string | undefined;
   readonly opposite?: boolean | undefined;
   readonly from?: string | undefined;
   readonly cutOff?: string | undefined;
@@ -33,6 +38,10 @@ export const BOOK_FLAG_NAMES = [
   "dateOrder",
   "encoding",
   "utcOffset",
+  "timeZone",
+  "unsigned",
+  "debitWords",
+  "unit",
   "opposite",
   "from",
   "cutOff",
@@ -55,21 +64,26 @@ export const addBookOptions = (command: Command): Command =>
     .addOption(new Option("--date-order <order>", "whether 01/02/2026 begins with the day or the month").choices(["dmy", "mdy"]))
     .option("--encoding <name>", "the encoding of a file that is not in Unicode, such as windows-1250")
     .option("--utc-offset <offset>", "the zone of the book's times that name none, such as +01:00; default: UTC")
+    .option("--time-zone <name>", "the same for a zone with daylight saving time, such as Europe/Berlin")
+    .addOption(new Option("--unsigned <direction>", "the direction of amounts that have no sign").choices(["credit", "debit"]))
+    .option("--debit-words <words>", "more words of a direction column that mean a debit, such as payout,fee; other rows are credits")
+    .option("--unit <amount>", "what an amount of 1 in a CSV file or a view is worth, such as 0.01 for cents")
     .option("--opposite", "the book's credits are the account's debits, as when a deposit at the bank is paid out on the chain")
     .option("--from <time>", "the day or time from which the book is complete; default: what the book shows")
     .option("--cut-off <time>", "the day or time up to which the book is complete; default: what the book shows");
 
 /** Throws CommandFailure "usage". */
 export function bookOptionsOf(flags: BookFlags & { readonly asset: BookAsset }): BookOptions {
-  const { asset, currency, statementAccount, columns, booked, encoding } = flags;
-  const offsetMs = offsetMsOf(flags.utcOffset ?? "+00");
+  const { asset, currency, statementAccount, columns, booked, encoding, unsigned, debitWords } = flags;
+  if (![undefined, "credit", "debit"].includes(unsigned)) throw usageFailure("--unsigned takes credit or debit");
+  const zone = givenZoneOf(flags);
   const [fromMs, cutOffMs] = (["from", "cutOff"] as const).map((name) => {
     const text = flags[name];
     if (text === undefined) return undefined;
-    const time = /^\d{4}-/.test(text) ? timeOf(text, "dayFirst", offsetMs) : undefined;
+    const time = /^\d{4}-/.test(text) ? timeOf(text, "dayFirst", zone) : undefined;
     if (time === undefined)
       throw usageFailure(`${name === "from" ? "--from" : "--cut-off"} takes 2026-01-31 or 2026-01-31T09:30:00Z, not ${quoted(text)}`);
-    return time.timeMs + (name === "cutOff" && !text.includes(":") ? DAY_MS - 1 : 0);
+    return name === "cutOff" && !text.includes(":") ? lastMsOf(time) : time.timeMs;
   });
   if ((fromMs ?? -Infinity) > (cutOffMs ?? Infinity)) throw usageFailure("--from is after --cut-off");
   try {
@@ -80,11 +94,24 @@ export function bookOptionsOf(flags: BookFlags & { readonly asset: BookAsset }):
   }
   const decimalMark = flags.decimalMark && ({ point: ".", comma: "," } as const)[flags.decimalMark];
   const dateOrder = flags.dateOrder && ({ dmy: "dayFirst", mdy: "monthFirst" } as const)[flags.dateOrder];
-  return { asset, currency, statementAccount, columns, booked, encoding, decimalMark, dateOrder, offsetMs, fromMs, cutOffMs };
+  const stated = { asset, currency, statementAccount, columns, booked, encoding, unsigned, debitWords };
+  return { ...stated, decimalMark, dateOrder, zone, scale: scaleOf(flags.unit), fromMs, cutOffMs };
 }
 
-function offsetMsOf(text: string): number {
-  const [, sign, hours, minutes = "0"] = /^([+-]?)(0?\d|1[0-4])(?::?([0-5]\d))?$/.exec(text) ?? [];
-  if (hours === undefined) throw usageFailure(`--utc-offset takes hours and minutes such as +01:00 or -05:00, not ${quoted(text)}`);
-  return (sign === "-" ? -60_000 : 60_000) * (60 * Number(hours) + Number(minutes));
+function givenZoneOf({ utcOffset, timeZone }: BookFlags): Zone | undefined {
+  if (utcOffset !== undefined && timeZone !== undefined) throw usageFailure("give either --utc-offset or --time-zone");
+  const zone = utcOffset === undefined ? zoneOf(timeZone ?? "") : fixedZoneOf(utcOffset);
+  if (zone === undefined && utcOffset !== undefined)
+    throw usageFailure(`--utc-offset takes hours and minutes such as +01:00 or -05:00, not ${quoted(utcOffset)}; see also --time-zone`);
+  if (zone === undefined && timeZone !== undefined)
+    throw usageFailure(`--time-zone takes a name such as Europe/Berlin or America/Chicago, not ${quoted(timeZone)}`);
+  return zone;
+}
+
+function scaleOf(unit: string | undefined): number | undefined {
+  if (unit === undefined) return undefined;
+  const [, fraction, zeros] = /^(?:0\.(0{0,17}1)|1(0{0,9}))$/.exec(unit) ?? [];
+  if (fraction === undefined && zeros === undefined)
+    throw usageFailure(`--unit takes a power of ten such as 0.01, 1 or 1000, not ${quoted(`${unit}`)}`);
+  return fraction === undefined ? zeros?.length : -fraction.length;
 }

@@ -5,13 +5,14 @@ import { messageOf, systemCodeOf, usageFailure } from "../../../../node/command/
 import { InputError } from "../../../../types/assets/units.ts";
 import { columnsOf, parseColumnChoice } from "../../books/columns.ts";
 import { type BookContent, checkEntryCount, type ReadOptions, shortened } from "../../books/reading.ts";
-import { type Row, readTable, type Table } from "../../books/table.ts";
+import type { Row, Table } from "../../books/rows.ts";
+import { readTable } from "../../books/table.ts";
 import { loadLibrary } from "./libraries.ts";
 
 /** The part of pg that is used. */
 interface Client {
   connect(): Promise<void>;
-  query(query: { text: string; rowMode: "array" }): Promise<{ rows: (string | null)[][]; fields: { name: string }[] }>;
+  query(query: { text: string; rowMode: "array" }): Promise<{ rows: (string | null)[][]; fields: { name: string; dataTypeID: number }[] }>;
   on(event: "error", listener: (error: unknown) => void): void;
   end(): Promise<void>;
 }
@@ -20,6 +21,10 @@ const CONNECT_TIMEOUT_MS = 10_000;
 const STATEMENT_TIMEOUT_MS = 120_000;
 const FETCH_ROWS = 10_000;
 const CELL_CHARACTERS_MAX = 256;
+/** BR91: of a column without a role, enough to know a direction, a currency or a status. */
+const SPARE_CHARACTERS_MAX = 24;
+/** The text of this type has the currency sign of the server's locale, whatever currency it holds. */
+const MONEY_TYPE = 790;
 /** PostgreSQL cuts off a longer name, which might then be another view's. */
 const NAME_BYTES_MAX = 63;
 
@@ -78,7 +83,7 @@ export async function readView(view: string, database: string | undefined, optio
   } finally {
     await client?.end();
   }
-  return { ...readTable(snapshot, { ...options, decimalMark: options.decimalMark ?? "." }), cutOffMs: snapshot.takenMs };
+  return { ...readTable(snapshot, { ...options, decimalMark: options.decimalMark ?? "." }).book, cutOffMs: snapshot.takenMs };
 }
 
 type Snapshot = Table & { readonly takenMs: number };
@@ -91,12 +96,16 @@ async function snapshotOf(client: Client, source: string, options: ReadOptions):
   );
   // The transaction began before its snapshot was taken, so whatever was committed by this time is in it.
   const takenMs = Number((await query("SELECT floor(extract(epoch FROM now()) * 1000)::text")).rows[0]?.[0]);
-  const names = (await query(`SELECT * FROM ${source} LIMIT 0`)).fields.map(({ name }) => name);
-  const roles = Object.entries(columnsOf(names, parseColumnChoice(options.columns)));
-  const columns = Object.fromEntries(roles.map(([role], at) => [role, at]));
-  const selected = roles.map(([, at]) => `left(${identifierOf(names[at] ?? "")}::text, ${CELL_CHARACTERS_MAX})`);
+  const { fields } = await query(`SELECT * FROM ${source} LIMIT 0`);
+  const names = fields.map(({ name }) => name);
+  const columns = columnsOf(names, parseColumnChoice(options.columns));
+  const used = new Set(Object.values(columns));
+  const selected = fields.map(({ name, dataTypeID }, at) => {
+    const value = `${identifierOf(name)}${dataTypeID === MONEY_TYPE ? "::numeric" : ""}`;
+    return `left(${value}::text, ${used.has(at) ? CELL_CHARACTERS_MAX : SPARE_CHARACTERS_MAX})`;
+  });
   await query(`DECLARE entries NO SCROLL CURSOR FOR SELECT ${selected.join(", ")} FROM ${source}`);
-  const idAt = roles.findIndex(([role]) => role === "id");
+  const idAt = columns.id ?? -1;
   const rows: Row[] = [];
   for (let fetched = FETCH_ROWS; fetched === FETCH_ROWS; ) {
     const batch = (await query(`FETCH ${FETCH_ROWS} FROM entries`)).rows;
@@ -108,5 +117,5 @@ async function snapshotOf(client: Client, source: string, options: ReadOptions):
     fetched = batch.length;
   }
   await query("COMMIT");
-  return { columns, rows, takenMs };
+  return { names, columns, rows, takenMs, isMadeForReader: used.size === names.length && columns.type === undefined };
 }

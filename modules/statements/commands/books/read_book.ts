@@ -9,8 +9,8 @@ import { loadLibrary } from "./libraries.ts";
 import { type BookFlags, type BookOptions, bookOptionsOf } from "./options.ts";
 import { readView } from "./postgres.ts";
 
-/** `source` is `pg:VIEW`, a CSV or camt.053 file, or a directory of camt.053 files. A book that cannot be read is `unknown` (BR16). Throws
- *  CommandFailure only for what no second attempt can mend: a wrong flag, or a library that is not installed. */
+/** `source` is `pg:VIEW`, a CSV, camt or MT940 file, or a directory of camt or MT940 files. A book that cannot be read is `unknown`
+ *  (BR16). Throws CommandFailure only for what no second attempt can mend: a wrong flag, or a library that is not installed. */
 export async function readBook(source: string, flags: BookFlags & { readonly asset: BookAsset }): Promise<Book> {
   if (/:\/\/|password=/.test(source)) throw usageFailure("--with takes a file or pg:VIEW; the server's URL belongs into --database");
   const options = bookOptionsOf(flags);
@@ -34,12 +34,14 @@ async function readPath(path: string, options: BookOptions): Promise<BookContent
 }
 
 function oppositeOf(content: BookContent): BookContent {
-  const { entries, opening, closing, discrepancies = [], notes = [] } = content;
+  const { entries, opening, closing, unlisted = 0n, uncounted = [], discrepancies = [], notes = [] } = content;
   return {
     ...content,
     entries: entries.map((entry) => ({ ...entry, amount: -entry.amount })),
     opening: opening === undefined ? undefined : -opening,
     closing: closing === undefined ? undefined : -closing,
+    unlisted: -unlisted,
+    uncounted: uncounted.map(({ reference, amount }) => ({ reference, amount: -amount })),
     discrepancies: discrepancies.map(({ what, stated, computed }) => ({ what, stated: -stated, computed: -computed })),
     notes: [...notes, "Its amounts and balances are shown with the opposite sign."],
   };

@@ -2,7 +2,7 @@
 
 import { formatDuration } from "../../../../node/command/duration.ts";
 import { formatUnits } from "../../../../types/assets/units.ts";
-import { type Book, DAY_MS, type Entry } from "../../books/book.ts";
+import type { Book, Entry } from "../../books/book.ts";
 import { BREAK_CLASSES, type BreakClass, type Comparison, type Difference } from "../../books/compare.ts";
 import { otherSideOf, type Side, type Sides } from "../../books/matching.ts";
 import type { BookAsset } from "../../books/reading.ts";
@@ -135,8 +135,7 @@ function bookOf({ books, earlier, reversed }: Comparison, side: Side, { asset }:
 
 function entryOf(entry: Entry, { asset }: ReportContext): ReportedEntry {
   const { position, id, timeMs, counterparty, text, proof } = entry;
-  // A day that begins in another zone is named by its middle.
-  const time = entry.isWholeDay === true ? timeTextOf(timeMs + DAY_MS / 2).slice(0, 10) : timeTextOf(timeMs);
+  const time = entry.isWholeDay === true ? (entry.day?.date ?? timeTextOf(timeMs).slice(0, 10)) : timeTextOf(timeMs);
   const amount = formatUnits(entry.amount, asset.decimals);
   return { position, id, time, amount, reference: entry.reference?.toString(), counterparty, text, proof };
 }
