@@ -11,6 +11,8 @@ import type { Operation } from "../types/transactions/transaction.ts";
 import type { AccountStatus } from "./answers.ts";
 import type { FollowResult } from "./follow.ts";
 import { type Answer, malformed } from "./http.ts";
+import { linkOffers } from "./links/offer.ts";
+import type { PushedPrices } from "./links/records.ts";
 import { takeNonce, takeNonceAfter } from "./nonces.ts";
 import type { Rpc } from "./rpc.ts";
 import { hasRun, isNonceRefused } from "./taken_nonce.ts";
@@ -72,7 +74,7 @@ const nothingKept = <Value>(): Kept<Value> => ({ value: undefined, sinceMs: 0, a
 const NONE_RAN = { nonce: -1, height: 0, untilMs: 0 };
 const chainStates = new WeakMap<object, ChainState>();
 
-export function createSenderState(rpc: Pick<Rpc, "status" | "account" | "fees">, account: AccountId): SenderState {
+export function createSenderState(rpc: Pick<Rpc, "status" | "account" | "fees" | "submit">, account: AccountId): SenderState {
   const chain = chainStates.get(rpc) ?? { status: nothingKept(), quote: nothingKept() };
   chainStates.set(rpc, chain);
   let own = nothingKept<AccountStatus>();
@@ -89,6 +91,7 @@ export function createSenderState(rpc: Pick<Rpc, "status" | "account" | "fees">,
     const isSettled = own.value?.available !== undefined && own.value.lease !== "lapsed";
     if (!isSettled) own.value = undefined;
     const before = own.value;
+    takePushed(chain, linkOffers.get(rpc.submit)?.link?.prices);
     const [status, mine] = await Promise.all([
       get(chain.status, limit(HEIGHT_MS), () => rpc.status()),
       get(own, limit(ACCOUNT_MS), () => rpc.account({ account, asset }, { nonces: 0 })),
@@ -141,6 +144,17 @@ export function createSenderState(rpc: Pick<Rpc, "status" | "account" | "fees">,
     },
   };
   return state;
+}
+
+/** OL4: what the link has pushed renews older responses. What was forgotten is asked for. */
+function takePushed({ status, quote }: ChainState, pushed: PushedPrices | undefined): void {
+  if (pushed === undefined || status.value === undefined) return;
+  const { height, atMs: sinceMs } = pushed;
+  // Behind a load balancer, the link may lead to a node that lags.
+  if (sinceMs > status.sinceMs && height >= status.value.finalHeight && height <= HEIGHT_MAX)
+    Object.assign(status, { value: { finalHeight: height, hasDynamicFees: status.value.hasDynamicFees }, sinceMs });
+  if (sinceMs > quote.sinceMs && quote.value !== undefined && pushed.quote !== undefined)
+    Object.assign(quote, { value: pushed.quote, sinceMs });
 }
 
 /** With an `ageMsMax` of 0 it makes a request of its own. */

@@ -15,7 +15,7 @@ import {
 import { ALWAYS_READ_BYTES_MAX } from "../../types/rpc/transactions.ts";
 import { atTurnEnd } from "../submissions.ts";
 import type { LinkOutcome, LinkSending } from "./outcome.ts";
-import { helloOf, refusalIn, resultOf } from "./records.ts";
+import { helloOf, type PushedPrices, pricesOf, refusalIn, resultOf } from "./records.ts";
 import { SendWindow } from "./send_window.ts";
 
 /** All in ms. */
@@ -61,6 +61,7 @@ interface Connection {
   receivedMs: number;
   /** When the last result came. */
   resultMs: number;
+  prices?: PushedPrices | undefined;
   outgoing: Uint8Array[];
   outgoingBytes: number;
 }
@@ -92,6 +93,11 @@ export class OrderLink {
     this.#url = given.url;
     this.#chainId = given.chainId;
     this.#times = given.times ?? LINK_TIMES;
+  }
+
+  /** Undefined while the link is closed. */
+  get prices(): PushedPrices | undefined {
+    return this.#connection?.prices;
   }
 
   /** Undefined: the link cannot take it now. */
@@ -159,7 +165,10 @@ export class OrderLink {
     connection.receivedMs = nowMs;
     const isFirst = connection.openMax === undefined;
     if (isFirst && !this.#greet(connection, view, records[0])) return this.#fail(connection);
-    for (const record of records) this.#settle(connection, view, record);
+    for (const record of records) {
+      if (record.type === RECORD_TYPES.prices) connection.prices = pricesOf(view, record, connection.prices);
+      else this.#settle(connection, view, record);
+    }
     if (isFirst) this.#sendInOrder(connection, nowMs);
     else for (const lane of LANES) this.#sendDue(connection, lane, nowMs);
   }

@@ -2,8 +2,9 @@
 
 import type { Refusal } from "../../types/application.ts";
 import { toHex } from "../../types/bytes.ts";
+import { type FeeQuote, feesRoute } from "../../types/fees/routes.ts";
 import { type AccountId, type ChainId, type Height, parseHash } from "../../types/ids.ts";
-import { getLong, HELLO, LANES, type LinkRecord, NUMBER_BYTES, RESULT } from "../../types/rpc/order_link.ts";
+import { getLong, HEIGHT_BYTES, HELLO, LANES, type LinkRecord, NUMBER_BYTES, RESULT } from "../../types/rpc/order_link.ts";
 import type { ExecutedStatus } from "../answers.ts";
 import { integerOf, type JsonObject, listOf, objectOf, textOf } from "../json.ts";
 
@@ -53,6 +54,21 @@ export function resultOf(view: DataView, { start, end }: LinkRecord): ExecutedSt
     builder: details.builder === undefined ? undefined : parseHash<AccountId>(textOf(details.builder) ?? ""),
     paid: /^\d{1,39}$/.test(paid) ? BigInt(paid) : 0n,
   };
+}
+
+/** OL4: what a node has last pushed, and when. */
+export interface PushedPrices {
+  readonly height: Height;
+  readonly quote: FeeQuote | undefined;
+  readonly atMs: number;
+}
+
+/** A record without a quote confirms the one before it. */
+export function pricesOf(view: DataView, { start, end }: LinkRecord, before: PushedPrices | undefined): PushedPrices | undefined {
+  const quoteStart = start + HEIGHT_BYTES;
+  if (quoteStart > end) return undefined;
+  const quote = quoteStart === end ? before?.quote : feesRoute.response.read(jsonIn(view, quoteStart, end));
+  return { height: getLong(view, start) as Height, quote, atMs: performance.now() };
 }
 
 const NO_DETAILS: JsonObject = {};

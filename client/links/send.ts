@@ -28,7 +28,7 @@ export function sendOverLink(
 async function load(offer: LinkOffer, url: string): Promise<OrderLink | undefined> {
   // A page may fail to load the chunk.
   const loaded = await import("./order_link.ts").catch(() => undefined);
-  if (loaded !== undefined) offer.link = new loaded.OrderLink({ url, chainId: () => offer.chainId });
+  if (loaded !== undefined) offer.link = new loaded.OrderLink({ url: `${url}?prices=1`, chainId: () => offer.chainId });
   return offer.link;
 }
 

@@ -5,7 +5,7 @@ import { ALL_MARKETS, ORDER_ID_MAX, type Side, type SubaccountId } from "../../t
 import { HUB } from "../../types/shards/limits.ts";
 import type { Operation } from "../../types/transactions/transaction.ts";
 import { findTradedAsset, formatAmount, formatGrains, type MarketInfo, parseGrains, type TradedAsset } from "../catalog.ts";
-import type { SubaccountAnswer } from "../market_answers.ts";
+import type { BookAnswer, SubaccountAnswer } from "../market_answers.ts";
 import { cancelAllOrders, cancelOrder, deposit, openSubaccount, placeOrder, setOrderLimit, withdraw } from "../market_operations.ts";
 import { type OrderPreview, previewOrder } from "../market_preview.ts";
 import { asInput } from "../modules/assets.ts";
@@ -90,7 +90,8 @@ let lastId = 0;
 export async function preview(context: MarketsContext, terms: OrderTerms & { readonly side: Side }): Promise<OrderPreview> {
   checkKeys(terms, [...TERMS_KEYS, "side"], 'preview({ market: "ETH/USD", side: "buy", size: "0.5" })');
   const held = context.client.account === undefined ? undefined : await context.subaccount(await context.tradedFor(terms));
-  return (await previewIn(context, await context.market(terms.market), { ...terms, held, depth: PREVIEW_DEPTH })).preview;
+  const market = await context.market(terms.market);
+  return previewIn(market, { ...terms, held, book: await bookOf(context, market, { side: terms.side, depth: PREVIEW_DEPTH }) });
 }
 
 export async function placeDecimalOrder(context: MarketsContext, side: Side, request: OrderRequest): Promise<OrderResult> {
@@ -99,13 +100,16 @@ export async function placeDecimalOrder(context: MarketsContext, side: Side, req
   const mode = modeOf(request);
   lastId = Math.max(lastId + 1, Date.now());
   const order = { side, mode, id: wholeNumberOf(chosen ?? lastId, "id", ORDER_ID_MAX), tillMs: wholeNumberOf(tillMs, "tillMs", 2 ** 53) };
-  const [market, owner] = await Promise.all([context.market(name), context.tradedFor({ subaccount })]);
+  const trading = context.tradedFor({ subaccount });
+  const reading = context.market(name).then(async (market) => ({ market, book: await bookOf(context, market, { side, depth: 1 }) }));
+  const holding = () => (mayDeposit === false ? undefined : trading.then((owner) => context.subaccount(owner)));
+  let [owner, { market, book }, held] = await Promise.all([trading, reading, holding()]);
   // X10: an agent never moves money.
   const isFunding = mayDeposit !== false && owner.owner === context.account;
   for (let attempt = 1; ; attempt++) {
-    const held = await context.subaccount(owner);
-    const { preview: previewed, shard } = await previewIn(context, market, { side, size, price, slippage, held, depth: 1 });
-    const { ticks, lots, reserve } = previewed;
+    if (attempt > 1) [book, held] = await Promise.all([bookOf(context, market, { side, depth: 1 }), holding()]);
+    const { shard } = book;
+    const { ticks, lots, reserve } = previewIn(market, { side, size, price, slippage, held, book });
     const gathering = gatheringOf(owner, { held, to: shard ?? HUB, asset: reserve.asset.asset, grains: reserve.grains });
     const missing = isFunding ? gathering.missing : 0;
     const funding = missing > 0 ? await fundingOf(context, { asset: reserve.asset, grains: missing, held, subaccount: owner.number }) : [];
@@ -222,17 +226,23 @@ export function modeOf({ mode, price, slippage }: Pick<OrderRequest, "mode" | "p
   return price === undefined ? "immediateOrCancel" : (mode ?? "limit");
 }
 
-async function previewIn(
+async function bookOf(
   { client }: MarketsContext,
   market: MarketInfo,
-  given: Omit<OrderTerms, "market"> & { readonly side: Side; readonly held: SubaccountAnswer | undefined; readonly depth: number },
-): Promise<{ readonly preview: OrderPreview; readonly shard: number | undefined }> {
-  const { side, size, price, slippage, held, depth } = given;
+  { side, depth }: { readonly side: Side; readonly depth: number },
+): Promise<BookAnswer> {
   if (market.series !== undefined) throw inputError(`${notPerpetual(market)}.`);
   if (market.isContract)
     throw inputError(`${market.symbol} is a perpetual. Trade it with \`sealstone margin ${side}\`, or with client.use(margin).`);
-  const book = await client.read((rpc) => rpc.book({ market: market.market, depth }));
-  const previewed = asInput(() =>
+  return await client.read((rpc) => rpc.book({ market: market.market, depth }));
+}
+
+function previewIn(
+  market: MarketInfo,
+  given: Omit<OrderTerms, "market"> & { readonly side: Side; readonly held: SubaccountAnswer | undefined; readonly book: BookAnswer },
+): OrderPreview {
+  const { side, size, price, slippage, held, book } = given;
+  return asInput(() =>
     previewOrder(market, {
       side,
       size: decimalOf(size, "size"),
@@ -243,7 +253,6 @@ async function previewIn(
       holding: (book.shard ?? HUB) === HUB ? holdingIn(held, market.quote) : undefined,
     }),
   );
-  return { preview: previewed, shard: book.shard };
 }
 
 /** For a dated future or an option that was named where it cannot be traded. */

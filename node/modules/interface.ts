@@ -2,6 +2,7 @@
  *  The rules stand in SPEC.md. */
 
 import type { Exchange, Inquiry } from "../../p2p/interface.ts";
+import type { FeeQuote } from "../../types/fees/routes.ts";
 import type { AccountId, Height } from "../../types/ids.ts";
 import type { Parameter } from "../../types/rpc/route.ts";
 import type { Shape } from "../../types/schema/index.ts";
@@ -34,6 +35,8 @@ export interface NodeModule<Service extends ModuleService = ModuleService> {
   readonly topics?: EventTopics<Service>;
   /** OL3: the events that order links send. Only the markets have them. Undefined while the chain has none. */
   orderEvents?(service: Service | undefined): OrderEventSource | undefined;
+  /** OL4: the prices that order links send. Only the fees have them. */
+  feeQuote?(view: ModuleView<Service>): FeeQuote;
   /** A question to every validator. Its answer appears in that peer's status, under the module's name. */
   inquiry?(service: Service | undefined): Omit<Inquiry, "name">;
   /** NM7: requests between nodes. `core.exchanges` sends them. */

@@ -1,6 +1,7 @@
 /** What routes, metrics and modules know of a node's order links. */
 
 import type { WebSocket } from "ws";
+import type { FeeQuote } from "../../types/fees/routes.ts";
 import type { AccountId, Height, TimestampMs } from "../../types/ids.ts";
 import type { OrderLinkLimits } from "./limits.ts";
 
@@ -19,6 +20,8 @@ export interface LinkRequest {
   /** The client's address and port. */
   readonly connection: string;
   readonly wantsAcks: boolean;
+  /** OL4: reads the fees for a link that wants heights and prices. */
+  readonly feeQuote?: (() => FeeQuote | undefined) | undefined;
   /** Without `from`, the feed begins after the height of the hello. */
   readonly feed: (Omit<EventFeed, "from"> & { readonly from: Height | undefined }) | undefined;
 }

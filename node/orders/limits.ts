@@ -20,6 +20,8 @@ export interface OrderLinkLimits {
   readonly allUnsentBytesMax: number;
   /** The interval of pings, and of the search for transactions whose outcome was missed. */
   readonly keepAliveMs: number;
+  /** OL4: the interval of heights and prices. It is half of the time for which the SDK relies on them. */
+  readonly pricesMs: number;
   /** A link that answers no ping for this long is disconnected. */
   readonly silenceMsMax: number;
 }
@@ -34,5 +36,6 @@ export const ORDER_LINK_LIMITS: OrderLinkLimits = {
   unsentBytesMax: 4 * MIB,
   allUnsentBytesMax: 64 * MIB,
   keepAliveMs: 5_000,
+  pricesMs: 500,
   silenceMsMax: 30_000,
 };

@@ -14,6 +14,7 @@ import type { LinkRequest, OrderLinkHost } from "./interface.ts";
 import type { OrderLinkLimits } from "./limits.ts";
 import { END_REASONS, type EndReason, Link, type LinkOwner, sizeOf } from "./link.ts";
 import { type OpenOrder, OpenOrders } from "./open_orders.ts";
+import { createPriceFeed, type PriceFeed } from "./price_feed.ts";
 import { type Naming, writeAccepted, writeHeight, writeHello } from "./records.ts";
 
 export type LinkCore = Naming & Pick<NodeCore, "chainId" | "submit" | "closedTo" | "transaction" | "acceptedAtMs" | "replica">;
@@ -44,6 +45,7 @@ export class OrderLinks implements OrderLinkHost, OutcomeListener {
   readonly #core: LinkCore;
   readonly #clients = new Map<Link, Client>();
   readonly #feeds: EventFeeds = createEventFeeds(() => this.#height);
+  readonly #prices: PriceFeed;
   readonly #written = new Set<Link>();
   readonly #owner: LinkOwner;
   #gathered = new Map<string, Gathered>();
@@ -56,6 +58,7 @@ export class OrderLinks implements OrderLinkHost, OutcomeListener {
     this.limits = limits;
     this.open = new OpenOrders(core, limits);
     this.#height = core.replica.executedHeight;
+    this.#prices = createPriceFeed(() => this.#height, limits.pricesMs);
     this.#owner = {
       limits,
       unsentBytes: 0,
@@ -82,6 +85,7 @@ export class OrderLinks implements OrderLinkHost, OutcomeListener {
     this.#clients.set(link, { ...request, address: addressOf(request.connection), nextNumber: 0 });
     this.#keepAlive ??= setInterval(() => this.#ping(), this.limits.keepAliveMs);
     writeHello(link, { chainId: this.#core.chainId, height: this.#height, openMax: this.limits.openMax });
+    if (request.feeQuote !== undefined) this.#prices.add(link, request.feeQuote);
     if (request.feed === undefined) return;
     this.#feeds.add(link, { ...request.feed, from: request.feed.from ?? Height.next(this.#height) });
     this.#feeds.serve();
@@ -166,6 +170,7 @@ export class OrderLinks implements OrderLinkHost, OutcomeListener {
   #forget(link: Link, reason: EndReason): void {
     this.#clients.delete(link);
     this.#feeds.remove(link);
+    this.#prices.remove(link);
     this.open.forget(link);
     this.ends.set(reason, (this.ends.get(reason) ?? 0) + 1);
     if (this.count > 0) return;

@@ -77,6 +77,13 @@ export function writeEvent(link: Link, block: OrderEvents, index: number): void 
   for (const [position, party] of parties.entries()) bytes.set(party, at + ORDER_EVENT.parties + PARTY.bytes * position);
 }
 
+/** `quote`: JSON, or nothing if the link has it already. */
+export function writePrices(link: Link, height: Height, quote: Uint8Array = NO_DETAILS): void {
+  const at = link.begin(RECORD_TYPES.prices, HEIGHT_BYTES + quote.length);
+  setLong(link.view, at, height);
+  link.bytes.set(quote, at + HEIGHT_BYTES);
+}
+
 export function writeHeight(link: Link, height: Height): void {
   const at = link.begin(RECORD_TYPES.height, HEIGHT_BYTES);
   setLong(link.view, at, height);

@@ -134,7 +134,7 @@ export default {
     alias: [
       { find: /^@chainsafe\/as-sha256$/, replacement: fileOf("../../client/dashboard/proof/sha256.ts") },
       { find: /^lru-cache$/, replacement: fileOf("../../client/dashboard/proof/lru_cache.ts") },
-      { find: /^\.\/runtime_(bls|sealer)\.ts$/, replacement: fileOf("./portable_crypto.ts") },
+      { find: /^\.\/runtime_(bls|sealer|packages)\.ts$/, replacement: fileOf("./portable_crypto.ts") },
     ],
   },
 };

@@ -2,12 +2,15 @@
 
 import { setImmediate } from "node:timers/promises";
 import t from "tap";
-import { createClient, createRpc, gasSlot, transfer } from "../../client/index.ts";
+import { cancelOrder, createClient, createRpc, gasSlot, transfer } from "../../client/index.ts";
 import { accountFromSeed } from "../../client/keys.ts";
+import { linkOffers } from "../../client/links/offer.ts";
+import { LINK_TIMES } from "../../client/links/order_link.ts";
 import { createSender } from "../../client/sender.ts";
 import { perform } from "../../modules/markets/panel/trading.ts";
 import { FEE_ASSET } from "../../testnet/parameters.ts";
 import { toHex } from "../../types/bytes.ts";
+import { signedTransactionCodec } from "../../types/transactions/transaction.ts";
 import { until } from "../released/local_nodes.ts";
 import { openLink } from "../support/link_client.ts";
 import { startShopChain } from "../support/shop_chain.ts";
@@ -68,4 +71,25 @@ t.test("GW18, OL8: blockFull comes over a link as over HTTP, and its sealed cont
   link.send(signed.find(({ hash }) => hash === full.hash).bytes);
   t.match(await link.take(1), [{ type: "result", height: full.height, codeName: "blockFull" }], "the same bytes get the same result");
   link.socket.close();
+});
+
+t.test("OL4: with an open link, a sender asks for neither height nor prices, however long it pauses", async (t) => {
+  t.intercept(LINK_TIMES, "holdingIdleMs", { value: LINK_TIMES.idleMs });
+  const own = createRpc({ baseUrl: node.rpcUrl, deadlineMs: 120_000 });
+  const [status, fees] = [t.capture(own, "status", own.status), t.capture(own, "fees", own.fees)];
+  const sender = createSender({ rpc: own, account: payers[1], ...PATIENT });
+  const prepare = () => sender.prepare([cancelOrder({ market: 1, id: 1 })], { isSealed: false });
+  await sender.follow(await prepare(), { via: own });
+  const first = await prepare();
+  const pushed = () => linkOffers.get(own.submit).link.prices;
+  const sinceMs = performance.now();
+  const isRecent = () => performance.now() - pushed()?.atMs < 300;
+  await until("the responses are too old", () => performance.now() > sinceMs + 5_000 && isRecent());
+  t.ok(status().length > 0 && fees().length > 0);
+  t.strictSame({ ...pushed().quote, height: 0 }, { ...(await rpc.fees()).value, height: 0 });
+  await until("a record is recent", isRecent);
+  const later = await prepare();
+  t.strictSame([status(), fees()], [[], []]);
+  const expiryOf = ({ bytes }) => signedTransactionCodec.decode(bytes).value.payload.expiryHeight;
+  t.ok(expiryOf(later) > expiryOf(first), "it has a later height");
 });

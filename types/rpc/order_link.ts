@@ -19,6 +19,7 @@ export const orderLinkRoute = defineRoute({
       error: "from must be a height from 1 on",
     }),
     acks: parameter(t.integer(0, 1).describe("1: reports each transaction that is accepted"), { default: 0 }),
+    prices: parameter(t.integer(0, 1).describe("1: sends the height twice a second, and the fees when they change"), { default: 0 }),
   },
   advice: "for example ?account=ID&from=7; leave out both for results alone",
   contentType: "application/octet-stream",
@@ -30,7 +31,17 @@ export const orderLinkRoute = defineRoute({
 /** A record is its type (1 byte), the length of its body (3 bytes) and that body. All integers are little-endian. */
 export const RECORD_HEAD_BYTES = 4;
 
-export const RECORD_TYPES = { transaction: 1, hello: 2, accepted: 3, refused: 4, dropped: 5, result: 6, event: 7, height: 8 } as const;
+export const RECORD_TYPES = {
+  transaction: 1,
+  hello: 2,
+  accepted: 3,
+  refused: 4,
+  dropped: 5,
+  result: 6,
+  event: 7,
+  height: 8,
+  prices: 9,
+} as const;
 
 /** Offsets in the bodies. `accepted`, `refused`, `dropped` and `result` begin with the transaction's number, in 4 bytes. */
 export const NUMBER_BYTES = 4;

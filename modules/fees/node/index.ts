@@ -17,6 +17,7 @@ export const node: NodeModule<FeesService> = {
     serve(feesRoute, () => (view.core.declared === undefined ? failureResponse(NO_FEES) : responseOf(view))),
     serveForecast(() => view.service?.tariff && view.service.forecast),
   ],
+  feeQuote: responseOf,
   status: {
     read: ({ core, service }) => ((service?.tariff ?? core.declared?.gasSchedule) === undefined ? {} : { hasDynamicFees: true }),
   },

@@ -4,7 +4,7 @@ import { type HttpBindings, upgradeWebSocket } from "@hono/node-server";
 import type { WebSocket } from "ws";
 import type { AccountId, Height } from "../../../types/ids.ts";
 import { orderLinkRoute } from "../../../types/rpc/order_link.ts";
-import type { HostedModule } from "../../modules/interface.ts";
+import { type HostedModule, viewOf } from "../../modules/interface.ts";
 import type { LinkRequest } from "../../orders/interface.ts";
 import type { NodeCore } from "../core.ts";
 import { badRequest, busy, failureResponse, notFound } from "../http/errors.ts";
@@ -20,7 +20,9 @@ const NO_ACCOUNT = badRequest("from needs an account", "name the account whose e
 
 /** Z4: links may use a quarter of `connectionsMax`. */
 export function serveOrders(core: NodeCore, modules: readonly HostedModule[], connectionsMax: number): ServedRoute {
-  return serve(orderLinkRoute, async ({ account, from, acks }, context, next) => {
+  const fees = modules.find(({ node }) => node.feeQuote !== undefined);
+  const feeQuote = () => fees?.node.feeQuote?.(viewOf(fees, core));
+  return serve(orderLinkRoute, async ({ account, from, acks, prices }, context, next) => {
     const links = core.orderLinks;
     if (links === undefined) return failureResponse(NO_LEDGER);
     if (account === undefined && from !== undefined) return failureResponse(NO_ACCOUNT);
@@ -31,7 +33,7 @@ export function serveOrders(core: NodeCore, modules: readonly HostedModule[], co
     // Only a request that the server did not take for an upgrade has a response object.
     const isPlain = (context.env as Partial<HttpBindings> | undefined)?.outgoing !== undefined;
     if (isPlain || context.req.header("upgrade")?.toLowerCase() !== "websocket") return failureResponse(NO_UPGRADE);
-    const request = { connection: connectionOf(context), wantsAcks: acks === 1, feed };
+    const request = { connection: connectionOf(context), wantsAcks: acks === 1, feed, feeQuote: prices === 1 ? feeQuote : undefined };
     return (await upgradeWebSocket(() => ({ onOpen: (_, { raw }) => links.add(raw as WebSocket, request) }))(context, next)) as Response;
   });
 }
