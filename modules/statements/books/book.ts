@@ -10,8 +10,8 @@ export interface Entry {
   readonly timeMs: number;
   /** The book gives only the day, which begins at `timeMs`. */
   readonly isWholeDay?: boolean | undefined;
-  /** Of a whole day that is not one of UTC: its date, and its end, since it may have 23 or 25 hours. */
-  readonly day?: { readonly date: string; readonly lastMs: number } | undefined;
+  /** Of a whole day that is not one of UTC: the start of its date in UTC, and its own end, since it may have 23 or 25 hours. */
+  readonly day?: { readonly localMs: number; readonly lastMs: number } | undefined;
   /** Positive into the account, negative out of it. */
   readonly amount: bigint;
   /** From 1 to 2^53 - 1. */

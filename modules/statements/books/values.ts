@@ -94,7 +94,7 @@ export function timeOf(text: string, order: DateOrder, given: Zone = UTC): Time 
 function timeIn(zone: Zone, { localMs, isWholeDay }: { readonly localMs: number; readonly isWholeDay: boolean }): Time {
   const [timeMs] = instantsOf(localMs, zone);
   if (!isWholeDay || zone === UTC) return { timeMs, isWholeDay };
-  return { timeMs, isWholeDay, day: { date: new Date(localMs).toISOString().slice(0, 10), lastMs: dayAt(timeMs, zone).lastMs } };
+  return { timeMs, isWholeDay, day: { localMs, lastMs: dayAt(timeMs, zone).lastMs } };
 }
 
 export const isTime = (text: string): boolean => (timeOf(text, "dayFirst") ?? timeOf(text, "monthFirst")) !== undefined;

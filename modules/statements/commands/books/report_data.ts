@@ -135,7 +135,7 @@ function bookOf({ books, earlier, reversed }: Comparison, side: Side, { asset }:
 
 function entryOf(entry: Entry, { asset }: ReportContext): ReportedEntry {
   const { position, id, timeMs, counterparty, text, proof } = entry;
-  const time = entry.isWholeDay === true ? (entry.day?.date ?? timeTextOf(timeMs).slice(0, 10)) : timeTextOf(timeMs);
+  const time = entry.isWholeDay === true ? timeTextOf(entry.day?.localMs ?? timeMs).slice(0, 10) : timeTextOf(timeMs);
   const amount = formatUnits(entry.amount, asset.decimals);
   return { position, id, time, amount, reference: entry.reference?.toString(), counterparty, text, proof };
 }
