@@ -96,6 +96,7 @@ export interface ClusterOptions extends SignaturesChoice, FinalityChoice, Revisi
   readonly timing?: Partial<ChainTiming>;
   /** Replaces the default chain. */
   readonly chain?: GivenChain | undefined;
+  readonly venue?: NetworkPlan["venue"];
   /** Validators that `start` leaves out; `restart` starts them. */
   readonly late?: readonly number[];
   /** The control socket from which validators take injected faults. Without it, no fault can be injected. */
@@ -205,6 +206,7 @@ export function createCluster(options: ClusterOptions): Cluster {
         ...(checkout === undefined || hasModules(checkout) ? {} : (await import("../types/genesis.ts")).FIRST_RULES_PARAMETERS),
       },
       chain: options.chain,
+      venue: options.venue,
       devName: options.devName,
       plan,
       ...{ route: options.route, isForOlderNodes: options.checkoutOf !== undefined },

@@ -45,6 +45,8 @@ export interface EmbeddedOptions {
   /** The file of your own application, as a path or a file URL. A relative path starts at the working directory. "null" only orders
    *  opaque bytes, and has no accounts. */
   readonly application?: string | URL | undefined;
+  /** A venue file, whose chain the testnet runs with mock prices and some traders. A path or a file URL. */
+  readonly venue?: string | URL | undefined;
   /** A built-in module that genesis activates. */
   readonly module?: string | undefined;
   /** The parameters of `application`, or else of `module`. */

@@ -2,9 +2,10 @@
  *  TN19 The testnet imports no module. It receives the list as an argument, and a module's options decide whether its traffic runs. */
 
 import type { OptionTable } from "../node/command/options.ts";
+import type { VenueModuleEntry } from "../node/venue_file/venue.ts";
 import { assert } from "../types/assert.ts";
 import type { AccountId } from "../types/ids.ts";
-import type { ModuleApi, Values } from "../types/modules/declaration.ts";
+import type { Values } from "../types/modules/declaration.ts";
 import type { AcrossHooks } from "./chaos/across.ts";
 import type { ClusterGroup } from "./clusters/group.ts";
 import type { ClustersChoice } from "./clusters/options.ts";
@@ -12,6 +13,7 @@ import type { KeptNetwork } from "./directory.ts";
 import { FLOOD_NAME, FLOOD_OPTIONS, planFlood } from "./flood/options.ts";
 import type { NetworkFiles } from "./network_files.ts";
 import type { FundedAccount } from "./transactions.ts";
+import type { VenueTraffic } from "./venue/traffic.ts";
 
 /** The export of a module's `sim/testnet/index.ts`. That file loads before the first block, so it imports its traffic lazily. It may
  *  export any part of this, such as `parameters` alone. */
@@ -36,6 +38,8 @@ export interface ModuleTestnet<Settings = unknown> extends AcrossHooks {
   startAcross?(settings: Settings, contexts: readonly ModuleContext[]): Promise<ModuleRun>;
   /** TN36: a program that an export runs between cluster 0 and each other one. The export then activates the module. */
   readonly service?: ModuleService;
+  /** VF5: its traffic under `testnet up --venue`, loaded when a venue has the module. */
+  readonly venue?: () => Promise<{ readonly traffic: VenueTraffic }>;
   /** Called in each node's process before it starts, if the plan has a `plantedBug`. */
   plantBug?(bug: number): Promise<void>;
 }
@@ -136,15 +140,22 @@ export interface ModuleReport {
 }
 
 /** The part of an entry of the module list that the testnet needs. */
-export interface TestnetModuleEntry {
-  readonly api: ModuleApi;
+export interface TestnetModuleEntry extends VenueModuleEntry {
   readonly testnet?: () => Promise<{ readonly testnet: Partial<ModuleTestnet> }>;
 }
 
-export type TestnetModule = Partial<ModuleTestnet> & { readonly name: string; readonly api: ModuleApi };
+export type TestnetModule = Partial<ModuleTestnet> & VenueModuleEntry & { readonly name: string };
 
 export function loadTestnetModules(entries: readonly TestnetModuleEntry[]): Promise<readonly TestnetModule[]> {
-  return Promise.all(entries.map(async ({ api, testnet }) => ({ ...(await testnet?.())?.testnet, name: api.name, api })));
+  return Promise.all(
+    entries.map(async ({ api, testnet, commands, section }) => ({
+      ...(await testnet?.())?.testnet,
+      ...(commands && { commands }),
+      ...(section && { section }),
+      name: api.name,
+      api,
+    })),
+  );
 }
 
 export function moduleOptionsOf(modules: readonly TestnetModule[]): OptionTable {

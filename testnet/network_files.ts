@@ -108,6 +108,15 @@ export interface GivenBuilder {
   readonly bidsUnheld: boolean;
 }
 
+/** A venue file's chain, in place of the testnet's own. */
+export interface VenueChain {
+  /** Of its fee asset. */
+  readonly issuer: FundedAccount;
+  /** `plain` is what the testnet would have without a venue. */
+  genesisOf(plain: Genesis, owners: Pick<Owners, "accounts" | "devAccounts">): Genesis;
+  writeFiles(directory: string): Promise<void>;
+}
+
 export interface NetworkPlan extends SignaturesChoice, FinalityChoice, RevisionChoice {
   readonly directory: string;
   readonly validators: number;
@@ -131,6 +140,7 @@ export interface NetworkPlan extends SignaturesChoice, FinalityChoice, RevisionC
   readonly bls: BlsSuite;
   readonly sealing: SealingSuite;
   readonly chain?: GivenChain | undefined;
+  readonly venue?: VenueChain | undefined;
   /** Makes it the development chain of the testnet with this name. */
   readonly devName?: string | undefined;
 }
@@ -143,7 +153,8 @@ export const operatorOf = ({ devAccounts, issuer }: Pick<NetworkFiles, "devAccou
 export async function writeNetworkFiles(plan: NetworkPlan): Promise<NetworkFiles> {
   const { directory } = plan;
   const nextSeed = plan.devName === undefined ? (): Uint8Array => new Uint8Array(randomBytes(32)) : createDevSeeds(plan.devName);
-  const [issuer, ...accounts] = deriveAccounts(nextSeed(), plan.accounts + 1);
+  const [first, ...accounts] = deriveAccounts(nextSeed(), plan.accounts + 1);
+  const issuer = plan.venue?.issuer ?? first;
   const devAccounts = plan.devName === undefined || plan.application === "null" ? [] : createDevAccounts();
   const keysOf = (ed25519Seed = nextSeed()): ValidatorKeys => ({
     blsSecretKey: plan.bls.deriveSecretKey(nextSeed()),
@@ -163,6 +174,7 @@ export async function writeNetworkFiles(plan: NetworkPlan): Promise<NetworkFiles
   await Promise.all(owned.map(([name]) => mkdir(join(directory, name, "data"), { recursive: true, mode: 0o700 })));
   const accountsPath = join(directory, "accounts.json");
   await Promise.all([
+    plan.venue?.writeFiles(directory),
     writeGenesis(join(directory, "genesis.json"), genesis),
     writeFile(accountsPath, accountsJson(issuer, [...devAccounts, ...accounts]), { mode: 0o600 }),
     ...owned.map(([name, key]) => writeKeyFile(join(directory, name, "keys.json"), key, TESTNET_PASSPHRASE, { cost: KEY_FILE_COST_MIN })),
@@ -352,6 +364,7 @@ function genesisOf(
     ...(plan.chain?.listings === undefined ? {} : { listings: plan.chain.listings }),
     ...(members === undefined || members.fromHeight !== undefined ? {} : { members: members.parameters }),
   };
+  if (plan.venue !== undefined) return withChosenFinality(plan.venue.genesisOf(genesis, { accounts, devAccounts }), plan);
   // UP11: without a plan, the SDK of release 0.2.0 can read the genesis. Such a testnet opens no market of its own.
   const isLatest = plan.chain === undefined && firstPlan !== undefined;
   return withChosenFinality(isLatest ? withLatestMarkets(genesis) : genesis, plan.chain ?? plan);

@@ -5,6 +5,7 @@ import { areParametersOfOneFormat, type ChainParameters, FIRST_RULES_PARAMETERS 
 import { GENESIS_ASSETS_MAX } from "../../types/limits.ts";
 import { DEFAULT_MEMBERS_PARAMETERS, type MembersParameters } from "../../types/members/members.ts";
 import { FIRST_RULES } from "../../types/protocol_rules.ts";
+import type { ModuleCommands } from "../cli/commands.ts";
 import { usageFailure } from "../command/failure.ts";
 import {
   ASSETS_ABOUT,
@@ -25,7 +26,9 @@ import {
 } from "./genesis_file.ts";
 import { resolveVenue, templateAsset, templateBalances, templateMarkets, templateRegistrar } from "./genesis_venue.ts";
 import { describeIssues, readJsonFile, type Warn } from "./json_file.ts";
-import type { PlannableEntry } from "./named_modules.ts";
+import { type PlannableEntry, plannableOf } from "./named_modules.ts";
+import { NO_NAMES, namesOfGenesis } from "./plan_names.ts";
+import { templateModules, withNamedModules } from "./template_modules.ts";
 import { hasNamedModules, withEncodedPlan } from "./template_plan.ts";
 
 const FIRST_CHAIN: ChainParameters = { ...DEFAULT_PARAMETERS, feePerTransaction: 0, feePerOperation: 0, ...FIRST_RULES_PARAMETERS };
@@ -49,18 +52,21 @@ export const genesisTemplateSchema = strict({
     .partial()
     .transform((chosen): MembersParameters => ({ ...DEFAULT_MEMBERS_PARAMETERS, ...definedOf(chosen) }))
     .optional(),
+  modules: templateModules.optional(),
   plan: planSchema
     .transform(planFromJson)
     .optional()
-    .describe('Modules that are active from the start: as in a genesis, or the JSON of a plan file, whose modules have a "name".'),
+    .describe("The earlier form of `modules`: a plan as in a genesis, or the JSON of a whole plan file."),
 }).transform((template, context) => {
   const { assets: _assets, balances: _balances, registrar: _registrar, markets: _markets, plan: _plan, ...rest } = template;
   return { ...rest, ...resolveVenue(template, context) };
 });
 
+export type GenesisTemplate = Omit<z.output<typeof genesisTemplateSchema>, "modules">;
+
 interface TemplateContext {
-  /** Those that its plan may name. */
-  readonly modules?: readonly PlannableEntry[];
+  /** Those that it may name. */
+  readonly modules?: readonly PlannableEntry<ModuleCommands>[];
   /** May add defaults to the JSON before it is validated. */
   readonly complete?: (json: unknown) => unknown;
 }
@@ -70,13 +76,23 @@ export async function readTemplate(
   path: string,
   warn: Warn,
   { modules = [], complete = (json) => json }: TemplateContext = {},
-): Promise<z.output<typeof genesisTemplateSchema>> {
+): Promise<GenesisTemplate> {
   const json = await readJsonFile(path, "template", z.unknown(), warn);
-  const parsed = genesisTemplateSchema.safeParse(
-    complete(hasNamedModules(json) ? await withEncodedPlan(json, { path, entries: modules }) : json),
+  const parse = (given: unknown) => genesisTemplateSchema.safeParse(complete(given));
+  const failureOf = (error: Parameters<typeof describeIssues>[0]) =>
+    usageFailure(`template ${path} has mistakes:\n${describeIssues(error).join("\n")}`);
+  function namesWithoutPlan({ plan: _, ...rest }: Readonly<Record<string, unknown>>) {
+    const { data } = parse(rest);
+    return data === undefined ? NO_NAMES : { ...namesOfGenesis(data), feeds: [] };
+  }
+  const parsed = parse(
+    hasNamedModules(json) ? await withEncodedPlan(json, { path, entries: modules, names: namesWithoutPlan(json) }) : json,
   );
-  if (!parsed.success) throw usageFailure(`template ${path} has mistakes:\n${describeIssues(parsed.error).join("\n")}`);
-  const template = parsed.data;
+  if (!parsed.success) throw failureOf(parsed.error);
+  const { modules: entries = [], ...plain } = parsed.data;
+  const { chain: template, mistakes } =
+    entries.length === 0 ? { chain: plain, mistakes: [] } : withNamedModules(plain, { entries, modules: await plannableOf(modules) });
+  if (mistakes.length > 0) throw failureOf({ issues: mistakes.map((mistake) => ({ ...mistake, path: ["modules", ...mistake.path] })) });
   const { timeMs = 0 } = template;
   for (const { unit, ms } of OTHER_UNITS) {
     const meantMs = Math.floor(timeMs * ms);

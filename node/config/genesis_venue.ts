@@ -112,6 +112,7 @@ interface VenueTemplate {
   readonly markets?: z.output<typeof templateMarkets> | undefined;
   readonly registrar?: string | undefined;
   readonly plan?: UpgradePlan | undefined;
+  readonly modules?: readonly unknown[] | undefined;
 }
 
 type Resolved = Pick<Genesis, "assets" | "balances" | "markets" | "listings" | "plan">;
@@ -142,7 +143,8 @@ export function resolveVenue(template: VenueTemplate, context: z.RefinementCtx):
   const hasSymbols = registrar !== undefined && (named.length > 0 || template.registrar !== undefined);
   const plan = hasSymbols ? at(["assets"], () => withSymbols(template.plan, { registrar, assets: named })) : template.plan;
   const resolved = { assets, balances, ...markets, ...(plan === undefined ? {} : { plan }) };
-  return at(["markets", "version"], () => withMarketsPlan(resolved, template.markets ?? {})) ?? resolved;
+  const chosen = { ...(template.modules?.length ? { version: 2 } : {}), ...template.markets };
+  return at(["markets", "version"], () => withMarketsPlan(resolved, chosen)) ?? resolved;
 }
 
 /** UP11: a genesis that needs a plan or listings anyway, which release 0.2.0 cannot read, begins with the latest version of the markets. */

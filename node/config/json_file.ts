@@ -24,7 +24,9 @@ export async function readJsonFile<T>(path: string, what: string, schema: z.ZodT
 }
 
 /** One line for each mistake: `  rpc.port: must be a whole number from 0 to 65535`. */
-export function describeIssues(error: z.ZodError): string[] {
+export function describeIssues(error: {
+  readonly issues: readonly { readonly path: readonly PropertyKey[]; readonly message: string }[];
+}): string[] {
   const lines = error.issues.slice(0, ISSUES_SHOWN_MAX).map((issue) => `  ${pathText(issue.path)}: ${issue.message}`);
   const hidden = error.issues.length - lines.length;
   return hidden > 0 ? [...lines, `  and ${hidden} more`] : lines;

@@ -6,15 +6,16 @@ import { isRecord } from "../../types/modules/declaration_check.ts";
 import { usageFailure } from "../command/failure.ts";
 import { describeIssues } from "./json_file.ts";
 import { namedModulesSchemaOf, type PlannableEntry, plannableOf, strict } from "./named_modules.ts";
+import type { PlanNames } from "./plan_names.ts";
 
 /** The template with its plan in the form of a genesis. `chainId`, `sequence` and `height` of a plan file are ignored. Throws
  *  CommandFailure "usage". */
 export async function withEncodedPlan(
   template: Readonly<Record<string, unknown>>,
-  { path, entries }: { readonly path: string; readonly entries: readonly PlannableEntry[] },
+  { path, entries, names }: { readonly path: string; readonly entries: readonly PlannableEntry[]; readonly names: PlanNames },
 ): Promise<unknown> {
   const ignored = z.unknown().optional();
-  const modules = namedModulesSchemaOf(await plannableOf(entries));
+  const modules = namedModulesSchemaOf(await plannableOf(entries), names);
   const plan = strict({ chainId: ignored, name: z.unknown().default("genesis"), sequence: ignored, height: ignored, modules });
   const parsed = z.object({ plan }).safeParse(template);
   if (!parsed.success) throw usageFailure(`template ${path} has mistakes:\n${describeIssues(parsed.error).join("\n")}`);

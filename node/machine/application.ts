@@ -135,6 +135,19 @@ export function requireStartable(genesis: Genesis, modules: readonly ModuleState
     throw new CommandFailure("usage", `genesis: the ledger cannot start from it (${error}): ${genesisAdviceOf(error, modules)}`);
 }
 
+/** UP8: activates the modules of a new genesis, as its nodes will. Throws CommandFailure "usage" if one refuses its parameters. */
+export async function requireWorkingPlan(genesis: Genesis, modules: readonly ModuleState[]): Promise<void> {
+  if (genesis.application !== "ledger") return;
+  const suites = { bls: (await loadBlsSuite()).suite, verifyEd25519 };
+  try {
+    createLedger({ genesis, chainId: chainIdOf(genesis), modules, suites });
+  } catch (error) {
+    if (!(error instanceof GenesisPlanError)) throw error;
+    // The author of a template needs the reason, and not where it was thrown.
+    throw new CommandFailure("usage", `genesis: its modules cannot start:\n${error.message.replace(/\n\s+at .*/g, "")}`);
+  }
+}
+
 /** E13: refuses what cannot be combined with a validator set that changes. */
 function requireValidMembers({ members, application, validators }: Genesis): void {
   if (members === undefined) return;

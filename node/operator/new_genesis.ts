@@ -1,6 +1,5 @@
 /** Assembles the genesis of a new chain from a template and the validators' public keys. */
 
-import type { z } from "zod";
 import { ed25519PublicKeyOf } from "../../crypto/ed25519_sodium.ts";
 import type { ValidatorKeys } from "../../crypto/key_file.ts";
 import { toHex } from "../../types/bytes.ts";
@@ -12,17 +11,15 @@ import type { RevisionChoice } from "../command/revision_option.ts";
 import { type ValidatorJson, validatorFromJson } from "../config/genesis_file.ts";
 import { withChosenFinality } from "../config/genesis_finality.ts";
 import { withChosenRevision } from "../config/genesis_revision.ts";
-import type { genesisTemplateSchema } from "../config/genesis_template.ts";
+import type { GenesisTemplate } from "../config/genesis_template.ts";
 import { requirePossession } from "../config/identity.ts";
-import { requireStartable } from "../machine/application.ts";
+import { requireStartable, requireWorkingPlan } from "../machine/application.ts";
 import { loadBlsSuite } from "../machine/bls_suite.ts";
 import { requireSealable, sealingPublicKeyOf, takesSealed } from "../machine/sealing_setup.ts";
 import { loadSealingSuite } from "../machine/sealing_suite.ts";
 import { genesisPlanOf, loadApplication } from "../modules/application_file.ts";
 import { loadStates, type NodeModuleEntry } from "../modules/entry.ts";
 import type { Successor } from "./successor.ts";
-
-export type GenesisTemplate = z.output<typeof genesisTemplateSchema>;
 
 export interface NewGenesis extends FinalityChoice, RevisionChoice {
   /** The revision if neither the choice nor the template has one. */
@@ -75,7 +72,9 @@ export async function createGenesis(options: NewGenesis): Promise<Genesis> {
     application: application?.api,
   });
   requirePossession(genesis.validators, (await loadBlsSuite()).suite);
-  requireStartable(genesis, await loadStates(modules));
+  const states = await loadStates(modules);
+  requireStartable(genesis, states);
+  if (template.plan !== undefined && successor === undefined) await requireWorkingPlan(genesis, states);
   if (takesSealed(genesis)) requireSealable(genesis, await loadSealingSuite());
   return genesis;
 }

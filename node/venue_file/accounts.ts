@@ -14,7 +14,7 @@ export type AccountOf = (name: string, given: AccountId | undefined) => AccountI
 type Declared = z.output<typeof CORE_SHAPE.accounts>;
 
 /** In whole units of the fee asset: the fees of some million transactions. */
-const FUNDS_DEFAULT = 100;
+export const FUNDS_DEFAULT = 100;
 const SUPPLY_END = 2n ** 128n;
 
 export function createAccounts(declared: Declared, accountOf: AccountOf) {

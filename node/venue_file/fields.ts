@@ -50,7 +50,7 @@ export function scalar<T>(expected: string, forEditors: Readonly<Record<string, 
       context.addIssue({ code: "custom", message });
       return z.NEVER;
     })
-    .meta(forEditors);
+    .meta({ title: expected, ...forEditors });
 }
 
 export const text = scalar("a text", { type: ["string", "number", "boolean"] }, (given) => given);
@@ -86,8 +86,9 @@ export function percent(minPpm: number, maxPpm: number) {
 export function duration(unit: "ms" | "s", min: number, max: number) {
   const unitMs = unit === "s" ? 1_000 : 1;
   const [least, most] = [min, max].map((count) => (count === 0 ? "0" : formatDuration(count * unitMs)));
-  const expected = `a duration from ${least} to ${most} in whole ${unit === "s" ? "seconds" : "milliseconds"}, with a unit as in 90s, 15m, 48h or 7d`;
-  return scalar(expected, { type: ["string", "integer"], pattern: `^${DURATION_PATTERN}$`, maximum: 0 }, (given) => {
+  const title = `a duration from ${least} to ${most}`;
+  const expected = `${title} in whole ${unit === "s" ? "seconds" : "milliseconds"}, with a unit as in 90s, 15m, 48h or 7d`;
+  return scalar(expected, { title, type: ["string", "integer"], pattern: `^${DURATION_PATTERN}$`, maximum: 0 }, (given) => {
     const count = /^0$|[a-z]$/.test(given) ? parseDuration(given, unit) / unitMs : Number.NaN;
     return Number.isInteger(count) && count >= min && count <= max ? count : undefined;
   });
@@ -137,9 +138,12 @@ export const NAME: KeyRule = {
 const matching = ({ expected, isValid }: KeyRule, normalize: (given: string) => string) =>
   scalar(expected, { type: ["string", "number", "boolean"] }, (given) => (isValid(normalize(given)) ? normalize(given) : undefined));
 
-export const symbol = matching(SYMBOL, (given) => given.toUpperCase());
-export const pair = matching(PAIR, (given) => given.toUpperCase());
-export const accountName = matching({ ...NAME, expected: 'the name of an account; an existing account gets one under "accounts"' }, String);
+export const symbol = matching(SYMBOL, (given) => given.toUpperCase()).meta({ title: "a symbol" });
+export const pair = matching(PAIR, (given) => given.toUpperCase()).meta({ title: "a pair such as BTC/USD" });
+export const accountName = matching(
+  { ...NAME, expected: 'the name of an account; an existing account gets one under "accounts"' },
+  String,
+).meta({ title: "an account's name" });
 
 export function list<Item extends z.ZodType>(item: Item, { min, max }: Readonly<Record<"min" | "max", number>>) {
   const error = `must be a list of ${min} to ${max} items, as in [a, b]`;

@@ -9,7 +9,7 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
     "fix --data fix-data --seed-file agent.seed --cancel-on-disconnect",
     "fix --data fix-data --seed-file agent.seed --host 10.0.0.5 --password-file fix.password",
   ],
-  init: ["init", "init my-application"],
+  init: ["init", "init my-application", "init my-venue --venue"],
   install: ["install validity blobs", "install genesis.json plan.json", "install --check --node https://v0.example", "install pg"],
   keys: ["keys --out alice.seed"],
   module: [
@@ -22,6 +22,7 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
   "network init": [
     "network init venue",
     "network init venue --name my-venue --hosts 203.0.113.1,203.0.113.2,203.0.113.3,203.0.113.4",
+    "network init net --venue venue.yaml",
     "network init venue --template template.json --deploy k8s",
   ],
   pay: [

@@ -1,4 +1,4 @@
-/** `sealstone init`: writes a project with an application, its test and a script that runs it on four validators, or bots. It replaces no file,
+/** `sealstone init`: writes a project with an application, its test and a script that runs it on four validators, bots, or a venue. It replaces no file,
  *  and to an existing package.json it only adds the keys that are missing. */
 
 import { existsSync, lstatSync, mkdirSync, readdirSync, readFileSync, realpathSync, renameSync, statSync, writeFileSync } from "node:fs";
@@ -14,10 +14,12 @@ import { isRecord } from "../../types/modules/declaration_check.ts";
 import { APPLICATION, BOTS, type Project, ROLLUP } from "./init_projects.ts";
 
 type Json = Readonly<Record<string, unknown>>;
-type InitChoice = { readonly json?: boolean; readonly bots?: true; readonly rollup?: true };
+type InitChoice = { readonly json?: boolean; readonly bots?: true; readonly rollup?: true; readonly venue?: true };
 
 /** In the package, the compiled project lies in `dist/`. */
 const PACKAGE_ROOT = moduleFile(".ts") === ".ts" ? resolve(PROJECT_ROOT) : dirname(resolve(PROJECT_ROOT));
+
+const CHAIN_NAME_LENGTH_MAX = 64;
 
 const TSCONFIG = {
   compilerOptions: {
@@ -37,11 +39,15 @@ export function addInit(program: Command): void {
   program
     .command("init [directory]")
     .helpGroup(HELP_GROUPS.develop)
-    .description("create a project with an application of your own")
+    .description("create a project with an application of your own, or with a venue")
     .option("--bots", "write a market maker and a backstop for perpetuals instead")
     .addOption(new Option("--rollup", "write a rollup that follows a namespace instead").conflicts("bots"))
-    .action((directory: string | undefined, { json, bots, rollup }: InitChoice) => {
-      const result = initProject(directory ?? ".", (bots && BOTS) ?? (rollup && ROLLUP) ?? APPLICATION);
+    .addOption(new Option("--venue", "write a venue.yaml, which describes a trading venue, instead").conflicts(["bots", "rollup"]))
+    .action(async (directory: string | undefined, { json, bots, rollup, venue }: InitChoice) => {
+      const path = directory ?? ".";
+      const ofVenue =
+        venue && (await (await import("./init_venue.ts")).venueProject(nameOf(resolve(path), "venue").slice(0, CHAIN_NAME_LENGTH_MAX)));
+      const result = initProject(path, ofVenue ?? (bots && BOTS) ?? (rollup && ROLLUP) ?? APPLICATION);
       const text = `Wrote ${result.files.join(", ")} in ${result.directory}.\n\nNext:\n  ${result.next.join("\n  ")}`;
       printResult(result, { json, text, pipe: "text" });
     });
@@ -55,7 +61,7 @@ export function initProject(
   const directory = resolve(path);
   try {
     const has = (name: string): boolean => lstatSync(join(directory, name), { throwIfNoEntry: false }) !== undefined;
-    const taken = Object.keys(project.examples).filter(has);
+    const taken = Object.keys({ ...project.examples, ...project.texts }).filter(has);
     if (taken.length > 0) {
       throw new CommandFailure(
         "usage",
@@ -63,8 +69,10 @@ export function initProject(
       );
     }
     const manifestFile = join(directory, "package.json");
-    const given = existsSync(manifestFile) ? readManifest(manifestFile) : { name: nameOf(directory), private: true };
-    const script = given.type === "module" || !existsSync(directory) ? undefined : findScript(directory);
+    const given = existsSync(manifestFile)
+      ? readManifest(manifestFile, project)
+      : { name: nameOf(directory, hasCode(project) ? "application" : "venue"), private: true };
+    const script = given.type === "module" || !hasCode(project) || !existsSync(directory) ? undefined : findScript(directory);
     if (script !== undefined) {
       const advice = 'if that is right, run "npm pkg set type=module"; otherwise name another directory';
       throw new CommandFailure("usage", `the project needs "type": "module", which would make ${script} an ES module; ${advice}`);
@@ -72,9 +80,10 @@ export function initProject(
     const manifest = completeManifest(given, project);
     const texts = {
       ...Object.fromEntries(Object.entries(project.examples).map(([name, example]) => [name, exampleText(example)])),
-      "tsconfig.json": jsonText(TSCONFIG),
+      ...project.texts,
+      ...(hasCode(project) && { "tsconfig.json": jsonText(TSCONFIG) }),
       "README.md": project.readme,
-      ".gitignore": "node_modules/\n",
+      ".gitignore": `${["node_modules/", ...(project.ignored ?? [])].join("\n")}\n`,
     };
     const files = Object.entries(texts).filter(([name]) => !has(name));
     mkdirSync(directory, { recursive: true });
@@ -86,6 +95,9 @@ export function initProject(
     throw new CommandFailure("environment", `${directory} cannot be used (${messageOf(error)}); name another directory`, { cause: error });
   }
 }
+
+/** A project without code needs neither ES modules nor TypeScript. */
+const hasCode = ({ examples }: Project): boolean => Object.keys(examples).length > 0;
 
 /** A .js file whose meaning depends on the `type` in the package.json of `directory`. */
 function findScript(directory: string): string | undefined {
@@ -114,7 +126,7 @@ function exampleText(name: string): string {
     .replaceAll('"../../client/index.ts"', '"sealstone"');
 }
 
-function readManifest(file: string): Json {
+function readManifest(file: string, project: Project): Json {
   let manifest: unknown;
   try {
     manifest = JSON.parse(readFileSync(file, "utf8"));
@@ -122,7 +134,7 @@ function readManifest(file: string): Json {
     throw new CommandFailure("usage", `${file} cannot be read (${messageOf(cause)}); fix it or name another directory`, { cause });
   }
   if (!isRecord(manifest)) throw new CommandFailure("usage", `${file} is not a JSON object; fix it or name another directory`);
-  if ((manifest.type ?? "module") === "module") return manifest;
+  if ((manifest.type ?? "module") === "module" || !hasCode(project)) return manifest;
   throw new CommandFailure("usage", `${file} is not for ES modules; run "npm pkg set type=module", or name another directory`);
 }
 
@@ -134,10 +146,10 @@ function completeManifest(manifest: Json, project: Project): Json {
   const tools = { "@types/node": own.devDependencies["@types/node"], typescript: own.devDependencies.typescript };
   return {
     ...manifest,
-    type: "module",
+    ...(hasCode(project) && { type: "module" }),
     scripts: { ...project.scripts, ...Object(manifest.scripts) },
     dependencies: { ...Object(manifest.dependencies), ...missing({ sealstone: `file:${PACKAGE_ROOT}` }) },
-    devDependencies: { ...Object(manifest.devDependencies), ...missing(tools) },
+    ...(hasCode(project) && { devDependencies: { ...Object(manifest.devDependencies), ...missing(tools) } }),
   };
 }
 
@@ -151,12 +163,12 @@ function nextCommands(path: string, manifest: Json, project: Project): string[] 
 }
 
 /** A name that npm accepts. It must differ from this package's, or the project would import itself. */
-function nameOf(directory: string): string {
+function nameOf(directory: string, fallback: string): string {
   const name = basename(directory)
     .toLowerCase()
     .replace(/[^a-z0-9]+/g, "-")
     .replace(/^-|-$/g, "");
-  return name === "" || name === "sealstone" ? "application" : name;
+  return name === "" || name === "sealstone" ? fallback : name;
 }
 
 const jsonText = (value: unknown): string => `${JSON.stringify(value, undefined, 2)}\n`;

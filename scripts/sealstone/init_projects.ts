@@ -3,6 +3,10 @@
 export interface Project {
   /** By their names in the project: the files of scripts/examples/ that are copied. The gate runs them. */
   readonly examples: Readonly<Record<string, string>>;
+  /** Further files by name. Like the examples, they must not exist yet. */
+  readonly texts?: Readonly<Record<string, string>>;
+  /** Lines of .gitignore beside node_modules. */
+  readonly ignored?: readonly string[];
   readonly scripts: Readonly<Record<string, string>>;
   /** The scripts that the user is told to run first. */
   readonly first: readonly string[];

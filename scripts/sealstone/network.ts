@@ -22,6 +22,12 @@ export function addNetwork(program: Command): void {
   withOptions(init, { ...TARGET_OPTIONS, ...FINALITY_OPTION, ...REVISION_OPTION })
     .option("--name <NAME>", "the name of the chain (default: sealstone)")
     .option("--template <FILE>", "a genesis template, as for `sealstone genesis` (default: the asset USD, markets and one funded account)")
+    .addOption(
+      new Option(
+        "--venue <FILE>",
+        "a venue.yaml, as `sealstone init --venue` writes it; --name, --hosts and --validators override it",
+      ).conflicts("template"),
+    )
     .option("--application <FILE>", "the code of your own application, which the chain runs from its first block")
     .addOption(new Option("--deploy <ENGINE>", "also write the files of systemd, Docker Compose or Kubernetes").choices(ENGINE_NAMES))
     .action(async (directory: string, options: InitOptions) => (await import("./network_init.ts")).runNetworkInit(directory, options));

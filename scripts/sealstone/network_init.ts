@@ -4,17 +4,20 @@ import { randomBytes } from "node:crypto";
 import { ed25519PublicKeyOf } from "../../crypto/ed25519_sodium.ts";
 import { chainIdOf } from "../../crypto/hashes.ts";
 import { MODULES } from "../../modules/index.ts";
+import type { ModuleCommands } from "../../node/cli/commands.ts";
 import { warn } from "../../node/cli/outcome.ts";
-import { usageFailure } from "../../node/command/failure.ts";
+import { CommandFailure, usageFailure } from "../../node/command/failure.ts";
 import { finalityChoiceOf } from "../../node/command/finality_option.ts";
 import type { OptionValues } from "../../node/command/options.ts";
 import { type JsonChoice, printResult } from "../../node/command/result.ts";
 import { revisionChoiceOf } from "../../node/command/revision_option.ts";
 import { chainName, type ValidatorJson } from "../../node/config/genesis_file.ts";
-import { genesisTemplateSchema, readTemplate } from "../../node/config/genesis_template.ts";
+import { type GenesisTemplate, genesisTemplateSchema, readTemplate } from "../../node/config/genesis_template.ts";
 import type { PlannableEntry } from "../../node/config/named_modules.ts";
 import { withApplication } from "../../node/modules/application_file.ts";
-import { createGenesis, type GenesisTemplate } from "../../node/operator/new_genesis.ts";
+import { createGenesis } from "../../node/operator/new_genesis.ts";
+import { venueGenesisOf } from "../../node/venue_file/genesis.ts";
+import type { Venue } from "../../node/venue_file/venue.ts";
 import { writeDeployment } from "../../testnet/export/deployment.ts";
 import {
   APPLICATION_NOT_COPIED,
@@ -31,11 +34,13 @@ import { isRecord } from "../../types/modules/declaration_check.ts";
 import { LATEST_REVISION } from "../../types/revisions.ts";
 import { SEALING_SUITES } from "../../types/sealing/sealing.ts";
 import { describeNetwork, type NetworkSummary, type NewAccount } from "./network_text.ts";
+import { type FoundedVenue, foundVenue } from "./network_venue.ts";
 
 export interface InitOptions extends JsonChoice, Omit<OptionValues<typeof TARGET_OPTIONS>, "rpc-port"> {
   readonly rpcPort?: string;
   readonly name?: string;
   readonly template?: string;
+  readonly venue?: string;
   readonly application?: string;
   readonly finality?: string;
   readonly revision?: string;
@@ -53,31 +58,28 @@ export async function runNetworkInit(directory: string, options: InitOptions): P
 
 /** Throws CommandFailure. */
 export async function initNetwork(directory: string, options: InitOptions): Promise<NetworkSummary> {
-  const target = readTarget(directory, options);
-  const { name = "sealstone", application: applicationFile } = options;
+  const { application: applicationFile } = options;
+  if (options.deploy !== undefined && applicationFile !== undefined) throw usageFailure(APPLICATION_NOT_COPIED);
+  const modules = await withApplication(MODULES, applicationFile);
+  const founded = options.venue === undefined ? undefined : await foundVenue(options.venue, modules);
+  const target = founded === undefined ? readTarget(directory, options) : venueTarget(directory, founded.venue, options);
+  const { name = founded?.venue.name ?? "sealstone" } = options;
   const chosen = { ...finalityChoiceOf(options), ...revisionChoiceOf(options) };
   const [nameError] = chainName.safeParse(name).error?.issues ?? [];
   if (nameError !== undefined) throw usageFailure(`--name ${nameError.message}`);
-  const [issuer, funded] = [newAccount("issuer.seed"), newAccount("account.seed")];
-  const modules = await withApplication(MODULES, applicationFile);
-  const template = withFunds(await templateOf(options.template, issuer.id, modules), funded.id);
-  const isIssuing = template.assets.some((asset) => asset.issuer === issuer.id);
-  const isFunded = template.balances.some(({ account }) => account === funded.id);
+  const chain = founded === undefined ? await fromTemplate(options.template, modules) : fromVenue(founded);
   const written = await writeDeployment(target, {
     genesisOf: (validators) =>
       createGenesis({
         name,
-        template: isFunded ? withOwnerFunds(template, validators) : template,
+        template: chain.templateOf(validators),
         validators,
         modules,
         applicationFile,
         ...chosen,
         defaultRevision: LATEST_REVISION,
       }),
-    accountFiles: [...(isIssuing ? [issuer] : []), ...(isFunded ? [funded] : [])].map(({ seedFile, seed }) => ({
-      path: seedFile,
-      text: `${seed}\n`,
-    })),
+    accountFiles: chain.files,
   });
   const { genesis } = written;
   return {
@@ -87,16 +89,59 @@ export async function initNetwork(directory: string, options: InitOptions): Prom
     application: genesis.application,
     sealing: genesis.parameters.sealingSuite !== SEALING_SUITES.none,
     validators: written.validators,
-    account: isFunded ? { id: funded.id, seedFile: funded.seedFile } : null,
-    issuer: isIssuing ? { id: issuer.id, seedFile: issuer.seedFile } : null,
+    ...chain.summary,
     files: written.files,
     optionalPackages: written.peers,
   };
 }
 
+/** What a template or a venue file decides. */
+interface NewChain {
+  templateOf(validators: readonly ValidatorJson[]): GenesisTemplate;
+  readonly files: FoundedVenue["files"];
+  readonly summary: Pick<NetworkSummary, "account" | "issuer" | "venue">;
+}
+
+async function fromTemplate(file: string | undefined, modules: readonly PlannableEntry<ModuleCommands>[]): Promise<NewChain> {
+  const [issuer, funded] = [newAccount("issuer.seed"), newAccount("account.seed")];
+  const template = withFunds(await templateOf(file, issuer.id, modules), funded.id);
+  const isIssuing = template.assets.some((asset) => asset.issuer === issuer.id);
+  const isFunded = template.balances.some(({ account }) => account === funded.id);
+  return {
+    templateOf: (validators) => (isFunded ? withOwnerFunds(template, validators) : template),
+    files: [...(isIssuing ? [issuer] : []), ...(isFunded ? [funded] : [])].map(({ seedFile, seed }) => ({
+      path: seedFile,
+      text: `${seed}\n`,
+    })),
+    summary: {
+      account: isFunded ? { id: funded.id, seedFile: funded.seedFile } : null,
+      issuer: isIssuing ? { id: issuer.id, seedFile: issuer.seedFile } : null,
+    },
+  };
+}
+
+function fromVenue({ venue, files, summary }: FoundedVenue): NewChain {
+  const accountOf = ({ ed25519PublicKey }: ValidatorJson): AccountId => ed25519PublicKey as AccountId;
+  return {
+    templateOf: (validators) => ({ application: "ledger", ...venueGenesisOf(venue, validators.map(accountOf)) }),
+    files,
+    summary: { account: null, issuer: null, venue: summary },
+  };
+}
+
+/** Kubernetes places validators itself, so it ignores the file's hosts. */
+function venueTarget(directory: string, venue: Venue, options: InitOptions): Target {
+  const hasHosts = options.hosts === undefined && options.deploy !== "k8s" && venue.hosts.length > 0;
+  try {
+    return readTarget(directory, { validators: `${venue.validators}`, ...(hasHosts && { hosts: venue.hosts.join(",") }), ...options });
+  } catch (error) {
+    if (!(hasHosts && error instanceof CommandFailure)) throw error;
+    throw usageFailure(error.message.replace(/^--hosts/, `the venue file ${options.venue}, hosts`));
+  }
+}
+
 function readTarget(directory: string, options: InitOptions): Target {
   const { deploy, hosts, rpcPort } = options;
-  if (deploy !== undefined && options.application !== undefined) throw usageFailure(APPLICATION_NOT_COPIED);
   const local = deploy === undefined && hosts === undefined ? { hosts: "127.0.0.1", validators: `${VALIDATORS_DEFAULT}` } : {};
   const target = targetOf(deploy ?? "plain", directory, {
     ...local,
@@ -123,7 +168,7 @@ function newAccount(seedFile: string): NewAccount & { readonly seed: string } {
 function templateOf(
   file: string | undefined,
   issuer: AccountId,
-  modules: readonly PlannableEntry[],
+  modules: readonly PlannableEntry<ModuleCommands>[],
 ): Promise<GenesisTemplate> | GenesisTemplate {
   const complete = (json: unknown): unknown => withDefaults(json, issuer);
   return file === undefined ? genesisTemplateSchema.parse(complete({})) : readTemplate(file, warn, { modules, complete });

@@ -28,6 +28,16 @@ export interface NetworkSummary {
   readonly files: readonly string[];
   /** What `sealstone install` has to install for its nodes. */
   readonly optionalPackages: readonly string[];
+  /** Only with `--venue`. */
+  readonly venue?: VenueSummary;
+}
+
+export interface VenueSummary {
+  readonly modules: readonly string[];
+  /** `seedFile` is null for an account whose id the file gives. */
+  readonly accounts: readonly { readonly name: string; readonly id: AccountId; readonly seedFile: string | null }[];
+  /** The arguments of `sealstone` in the network's directory, before `--seed-file` and `--node`. */
+  readonly programs: readonly { readonly account: string; readonly arguments: readonly string[] }[];
 }
 
 /** The command line as the user gave it. */
@@ -38,16 +48,31 @@ interface Given {
 }
 
 export function describeNetwork(network: NetworkSummary, given: Given): string {
-  const { name, chainId, validators, account, issuer } = network;
+  const { name, chainId, validators, account, issuer, venue } = network;
   const accountRow = (title: string, each: NewAccount | null): string[][] =>
     each === null ? [] : [[title, `${each.id} (${join(given.directory, each.seedFile)})`]];
-  const facts = formatTable([["Chain id", chainId], ...accountRow("Funded account", account), ...accountRow("Issuer", issuer)]);
+  const facts = formatTable([
+    ["Chain id", chainId],
+    ...accountRow("Funded account", account),
+    ...accountRow("Issuer", issuer),
+    ...(venue === undefined ? [] : [["Modules", venue.modules.join(", ")]]),
+  ]);
+  const keyRows = (venue?.accounts ?? []).map(({ name: owner, id, seedFile }) => [
+    owner,
+    seedFile === null ? `held by the owner of ${id}` : join(given.directory, seedFile),
+  ]);
   const rows = validators.map(({ validator, host, port, rpcPort }) => [`${validator}`, host, `${port}`, `${rpcPort}`]);
-  const steps = [...installSteps(network, given), ...startSteps(network, given), ...useSteps(network, given)];
+  const steps = [
+    ...installSteps(network, given),
+    ...startSteps(network, given),
+    ...programSteps(network, given),
+    ...useSteps(network, given),
+  ];
   return [
     `Wrote the chain ${JSON.stringify(name)} to ${given.directory}.`,
     facts,
     formatTable([["Validator", "Host", "Peer port", "RPC port"], ...rows]),
+    ...(venue === undefined ? [] : [formatTable([["Account", "Key"], ...keyRows])]),
     "Next:",
     ...steps.map((step, index) => `${index + 1}. ${step}`),
   ].join("\n\n");
@@ -79,13 +104,37 @@ function startSteps(network: NetworkSummary, { directory, deploy, application }:
   ];
 }
 
+/** The option that names a validator's RPC, on its own host. */
+function nodeOption(network: NetworkSummary, validator: number): string {
+  const { host = "", rpcPort } = network.validators[validator] ?? {};
+  return `--node http://${isLocal(network) ? (host.includes(":") ? `[${host}]` : host) : "127.0.0.1"}:${rpcPort}`;
+}
+
+/** The files of `--deploy` run these programs themselves. */
+function programSteps(network: NetworkSummary, { directory, deploy }: Given): readonly string[] {
+  const { venue, validators } = network;
+  if (venue === undefined || venue.programs.length === 0 || deploy !== undefined) return [];
+  const commands = venue.programs.map(({ account, arguments: words }, index) => {
+    const seedFile = venue.accounts.find(({ name }) => name === account)?.seedFile ?? `${account}/ITS_OWNERS_KEY`;
+    const placed = (word: string): string => quoted(isLocal(network) && word.startsWith(`${account}/`) ? join(directory, word) : word);
+    return [...[...words, "--seed-file", seedFile].map(placed), nodeOption(network, index % validators.length)].join(" ");
+  });
+  const where = isLocal(network) ? "each in a terminal of its own" : "each beside another validator, with a copy of its folder";
+  return [withCommands(`Start these too, ${where}:`, commands)];
+}
+
 function useSteps(network: NetworkSummary, { directory }: Given): readonly string[] {
   const { validators, account, sealing } = network;
-  const { host = "", rpcPort } = validators[0] ?? {};
-  const node = `--node http://${isLocal(network) ? (host.includes(":") ? `[${host}]` : host) : "127.0.0.1"}:${rpcPort}`;
+  const { host = "" } = validators[0] ?? {};
+  const node = nodeOption(network, 0);
   const where = isLocal(network) ? "" : ` on ${host}, whose RPC is reachable only from there`;
   const check = withCommands(`Check the chain${where}:`, [`why ${node}`]);
   if (network.application === "null") return [check];
+  if (network.venue !== undefined)
+    return [
+      check,
+      `Give each key in ${join(directory, "accounts")} to its owner. Keep the issuer's key offline.\n   "Launch a venue" in the manual goes on to a first trade.`,
+    ];
   const seedFile = account === null ? "FILE" : isLocal(network) ? quoted(join(directory, account.seedFile)) : account.seedFile;
   const pay = `pay 5 --to ACCOUNT --open${sealing ? " --sealed" : ""} --seed-file ${seedFile} ${node}`;
   const copy = account === null || isLocal(network) ? "" : ` from there, with a copy of ${account.seedFile}`;

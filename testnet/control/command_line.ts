@@ -43,7 +43,12 @@ export const liveUsageOf = (modules: readonly TestnetModule[]): string =>
     about:
       "Keeps a testnet running in the background, and controls it from any terminal.\n" +
       "The options are those of up, except --name, --cluster, --follow and --json. --name is needed only if several testnets run.",
-    examples: ["sealstone testnet up", "sealstone testnet up --name demo --validators 7 --markets 2", "sealstone testnet logs -f"],
+    examples: [
+      "sealstone testnet up",
+      "sealstone testnet up --name demo --validators 7 --markets 2",
+      "sealstone testnet up --venue venue.yaml",
+      "sealstone testnet logs -f",
+    ],
     notes: `Commands:
   up          start a testnet, and print its addresses and funded accounts
   status      the same again, and whether blocks are final, who is behind, and which faults are active

@@ -12,16 +12,17 @@ import { chainIdOf } from "../../crypto/hashes.ts";
 import { CommandFailure } from "../../node/command/failure.ts";
 import { mayPublish, publishAddress } from "../../node/command/testnet_registry.ts";
 import { toHex } from "../../types/bytes.ts";
+import { SEALING_SUITES } from "../../types/sealing/sealing.ts";
 import type { ClusterGroup } from "../clusters/group.ts";
 import { choosePorts } from "../dashboard/ports.ts";
 import { createFaucet, type Faucet } from "../faucet.ts";
 import type { TestnetModule } from "../module_testnet.ts";
 import type { NetworkFiles } from "../network_files.ts";
-import { PREFUNDED_AMOUNT } from "../parameters.ts";
+import { TESTNET_VALIDATORS_MAX } from "../options.ts";
 import { runningMs } from "../running_time.ts";
 import type { FundedAccount } from "../transactions.ts";
 import { ACCOUNTS_SHOWN, type TestnetAccess } from "./banner.ts";
-import { testnetDirectoryOf } from "./directories.ts";
+import { removeDirectory, testnetDirectoryOf } from "./directories.ts";
 import { keepTestnet } from "./keeper.ts";
 import type { LiveTestnet } from "./live_testnet.ts";
 import type { LiveStatus } from "./status.ts";
@@ -64,7 +65,13 @@ const POLL_INTERVAL_MS = 100;
 export async function hostTestnet(plan: HostPlan, { isPublished, ...options }: HostOptions): Promise<HostedTestnet> {
   let access: TestnetAccess | undefined;
   const started = Promise.withResolvers<Faucet>();
-  const kept = await keepTestnet({ ...plan, ...options, isDevChain: true, access: () => access });
+  const kept = await keepTestnet({
+    ...plan,
+    ...(await venueOf(plan, options.modules)),
+    ...options,
+    isDevChain: true,
+    access: () => access,
+  });
   const { testnet } = kept;
   let idleAccounts: FundedAccount[] = [];
   const faucet: Faucet = async (body) => (await started.promise)(body);
@@ -89,7 +96,8 @@ export async function hostTestnet(plan: HostPlan, { isPublished, ...options }: H
       async start() {
         await testnet.start();
         const { files } = testnet;
-        if (plan.application === "ledger") await Promise.all(testnet.serving.map(({ validator }) => untilSealing(testnet, validator)));
+        if (files.genesis.parameters.sealingSuite !== SEALING_SUITES.none)
+          await Promise.all(testnet.serving.map(({ validator }) => untilSealing(testnet, validator)));
         started.resolve(faucetOf(files, createRpc({ baseUrl: url, deadlineMs: REQUEST_DEADLINE_MS })));
         idleAccounts = files.devAccounts?.slice(ACCOUNTS_SHOWN) ?? [];
         access = await accessOf(files, { url, dashboard, builderUrls: testnet.servingBuilders.map(({ rpc }) => rpc) });
@@ -99,6 +107,23 @@ export async function hostTestnet(plan: HostPlan, { isPublished, ...options }: H
     };
   } catch (error) {
     await kept.end();
+    throw error;
+  }
+}
+
+/** Throws CommandFailure, and has then removed the testnet's directory (TN25). */
+async function venueOf({ name, venue, validators: given }: HostPlan, modules: readonly TestnetModule[]) {
+  if (venue === undefined) return {};
+  try {
+    const testnetVenue = await (await import("../venue/testnet_venue.ts")).readTestnetVenue(venue.file, modules);
+    const validators = venue.hasValidators ? given : testnetVenue.validators;
+    if (validators <= TESTNET_VALIDATORS_MAX) return { testnetVenue, validators };
+    throw new CommandFailure(
+      "usage",
+      `a testnet runs at most ${TESTNET_VALIDATORS_MAX} of the ${validators} validators; add --validators 4`,
+    );
+  } catch (error) {
+    removeDirectory(testnetDirectoryOf(name));
     throw error;
   }
 }
@@ -117,12 +142,14 @@ async function accessOf(
   if (genesis.application === "null") return { ...common, accounts: [], funds: [] };
   const catalog = await createRpc({ baseUrl: addresses.url, deadlineMs: REQUEST_DEADLINE_MS }).catalog();
   if (!catalog.ok) throw new CommandFailure("environment", `${addresses.url} does not list its assets (${catalog.failure.type})`);
+  const amountOf = (asset: number): bigint =>
+    genesis.balances.find((each) => each.asset === asset && each.account === devAccounts[0]?.account)?.amount ?? 0n;
   return {
     ...common,
     accounts: devAccounts.slice(0, ACCOUNTS_SHOWN).map(({ account, seed }) => ({ id: account, seed: toHex(seed) })),
     funds: catalog.value.assets
       .filter(({ asset }) => genesis.assets.some((each) => each.asset === asset))
-      .map(({ asset, symbol, decimals }) => ({ asset, symbol, amount: formatUnits(PREFUNDED_AMOUNT, decimals) })),
+      .map(({ asset, symbol, decimals }) => ({ asset, symbol, amount: formatUnits(amountOf(asset), decimals) })),
   };
 }
 

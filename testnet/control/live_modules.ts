@@ -15,9 +15,10 @@ import {
 import { activatedOf, withPlannedTraffic } from "../modules/activation.ts";
 import { accountRangesOf } from "../parameters.ts";
 import { runningMs } from "../running_time.ts";
+import type { TestnetVenue } from "../venue/testnet_venue.ts";
 
 export interface LiveModules {
-  readonly genesis: Pick<ClusterOptions, "accounts" | "receipts" | "extraAssets" | "activated" | "launcherArguments">;
+  readonly genesis: Pick<ClusterOptions, "accounts" | "receipts" | "extraAssets" | "activated" | "launcherArguments" | "venue">;
   /** Resolves when all planned traffic runs. Throws CommandFailure. */
   begin(chain: Pick<RunningChain, "files" | "targets" | "finalHeight">): Promise<void>;
   /** Stops the traffic, and runs its final checks. */
@@ -35,6 +36,8 @@ export interface LiveModulesOptions {
   /** What `--module` names. */
   readonly moduleName?: string | undefined;
   readonly modulePlans?: readonly ModulePlan[];
+  /** What `--venue` names. */
+  readonly testnetVenue?: TestnetVenue | undefined;
   /** Set if other clusters run beside this one. */
   readonly group?: ClusterGroup | undefined;
   /** Reports the progress of the start. */
@@ -43,16 +46,17 @@ export interface LiveModulesOptions {
 
 /** `loadMax` is the highest rate of transfers that the testnet may be asked to send. They come from accounts of their own. */
 export function createLiveModules(options: LiveModulesOptions, loadMax: number): LiveModules {
-  const { validators, receipts, modules = [], modulePlans = [], group, onProgress } = options;
+  const { validators, receipts, modules = [], modulePlans = [], group, onProgress, testnetVenue: venue } = options;
   const { count } = accountRangesOf({ validators, modulePlans, load: loadMax, sealed: 0, bundles: 0 });
   const activated = withPlannedTraffic(activatedOf(modules, options), { modules, modulePlans });
   const shutdown = new AbortController();
   const runs = new Map<string, ModuleRun>();
   return {
-    genesis: { accounts: count, receipts, ...clusterNeedsOf(modulePlans), activated },
+    genesis: { accounts: count, receipts, ...clusterNeedsOf(modulePlans), activated, venue },
     async begin(chain) {
       const pause = (ms: number): Promise<void> => wait(ms, undefined, { signal: shutdown.signal });
       const running = { ...chain, group, pause, nowMs: runningMs, say: onProgress, isMeasured: false };
+      await venue?.start(running, shutdown.signal);
       for await (const [name, run] of startModules(modules, modulePlans, running)) {
         if (shutdown.signal.aborted) return run.stop();
         runs.set(name, run);
@@ -67,6 +71,7 @@ export function createLiveModules(options: LiveModulesOptions, loadMax: number):
       const running = [...runs.values()];
       runs.clear();
       for (const run of running) await run.stop();
+      await venue?.ended();
     },
   };
 }

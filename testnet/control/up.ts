@@ -2,6 +2,7 @@
 
 import { spawn } from "node:child_process";
 import { closeSync, openSync } from "node:fs";
+import { join } from "node:path";
 import process from "node:process";
 import { createInterface } from "node:readline";
 import { CommandFailure } from "../../node/command/failure.ts";
@@ -33,6 +34,7 @@ export async function up(plan: HostPlan, output: Output): Promise<void> {
   assert(first !== undefined, "a testnet has a cluster");
   const { workload } = plan;
   const described = workload === undefined ? [] : [describeWorkload(workload).join("\n")];
+  if (plan.venue !== undefined) described.push(`The accounts of the venue file have their keys in ${join(first.directory, "accounts")}`);
   output.say([describeClusters(clusters), ...described, await describeNextSteps(plan, first)].join("\n\n"));
   output.event({ type: "up", ...first, workload, ...(clusters.length > 1 && { clusters }) });
 }

@@ -13,10 +13,18 @@ import { type PlannedTraffic, planTraffic, WORKLOAD_OPTION } from "../modules/wo
 import { BUILDERS_MAX, TESTNET_VALIDATORS_MAX } from "../options.ts";
 import { RECEIPTS_OPTIONS, receiptsOf } from "../receipts_option.ts";
 import { SIGNATURES_OPTION, type SignaturesChoice, signaturesOf } from "../signatures_option.ts";
+import { VENUE_OPTION, type VenueChoice, venueChoiceOf } from "../venue/option.ts";
 import { LIVE_LOAD_MAX } from "./commands.ts";
 
 /** What to start. It is plain JSON, because `up` passes it to the host process. */
-export interface HostPlan extends ApplicationChoice, SignaturesChoice, FinalityChoice, RevisionChoice, ClustersChoice, PlannedTraffic {
+export interface HostPlan
+  extends ApplicationChoice,
+    SignaturesChoice,
+    FinalityChoice,
+    RevisionChoice,
+    ClustersChoice,
+    PlannedTraffic,
+    VenueChoice {
   readonly name: string;
   /** Undefined for the default port, or a nearby one if that is taken. */
   readonly port: number | undefined;
@@ -33,6 +41,7 @@ export const DEFAULT_NAME = "local";
 const DEFAULT_LOAD = 20;
 
 export const UP_OPTIONS = {
+  ...VENUE_OPTION,
   name: { type: "string", value: "NAME", about: `the name by which commands find it; the chain id depends on it (${DEFAULT_NAME})` },
   port: {
     type: "string",
@@ -69,6 +78,7 @@ export const upOptionsOf = (modules: readonly TestnetModule[]): OptionTable => (
 
 /** Throws CommandFailure "usage". */
 export function hostPlanOf(values: OptionValues<typeof UP_OPTIONS>, modules: readonly TestnetModule[]): HostPlan {
+  const venue = venueChoiceOf(values);
   const choice = applicationChoiceOf(values.application ?? "ledger");
   const clusters = clustersOf(values);
   // Each further cluster takes the next port.
@@ -78,10 +88,11 @@ export function hostPlanOf(values: OptionValues<typeof UP_OPTIONS>, modules: rea
   const builders = integerOf(values.builders, { name: "--builders", min: 0, max: BUILDERS_MAX, fallback: 0 });
   if (builders > 0 && choice.application === "null")
     throw usageFailure("--builders needs --application ledger: the null application has no bonds to bid with");
-  const isPlain = traffic.modulePlans.length === 0 && values.module === undefined && choice.applicationFile === undefined;
+  const isPlain = traffic.modulePlans.length === 0 && (values.module ?? values.venue) === undefined && choice.applicationFile === undefined;
   return {
     ...choice,
     ...clusters,
+    ...venue,
     name: values.name ?? DEFAULT_NAME,
     port: values.port === undefined ? undefined : integerOf(values.port, { name: "--port", min: 0, max: portMax, fallback: 0 }),
     validators: integerOf(values.validators, { name: "--validators", min: 1, max: TESTNET_VALIDATORS_MAX, fallback: 4 }),

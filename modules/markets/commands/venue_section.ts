@@ -15,6 +15,8 @@ export interface SpotMarket extends ListingRequest {
   readonly symbol: string;
   readonly tick: string;
   readonly lot: string;
+  /** Where the price starts on a testnet. */
+  readonly mockPrice: string | undefined;
 }
 
 export interface QuoteAsset extends NamedAsset {
@@ -51,6 +53,7 @@ const market = field.keys({
   lot: field.decimal
     .optional()
     .describe("The step of sizes, in the base asset. It never changes. By default 0.001, if the asset has three decimals."),
+  mockPrice: field.decimal.optional().describe("Where the price starts on a testnet. A real network ignores it."),
 });
 
 const schema = field
@@ -89,7 +92,7 @@ export const section = defineSection({
 # once a market is open. The account "venue" receives the trading fees.
 spot:
   markets:
-    ETH/USD: { tick: 0.01, lot: 0.001 }
+    ETH/USD: { tick: 0.01, lot: 0.001, mockPrice: 3000 } # mockPrice is for testnets only
   # Tiers by a trader's volume in 30 days. A negative maker fee is a rebate.
   fees:
     - { from: 0 USD, taker: 0.045%, maker: 0.01% }
@@ -125,11 +128,12 @@ spot:
       return { admission, quote: { ...asset, minimum, grain, unit: { ...grain, numerator: grain.numerator * BigInt(admission.unit) } } };
     });
     const [admissions, quotes] = [admitted.map(({ admission }) => admission), admitted.map(({ quote }) => quote)];
-    const markets = given.markets.map(([symbol, { tick, lot }]) =>
+    const markets = given.markets.map(([symbol, { tick, lot, mockPrice }]) =>
       at(["markets", symbol], () => {
         const [baseSymbol = "", quoteSymbol = ""] = symbol.split("/");
         const [base, quote] = [scope.asset(baseSymbol), quoteNamed(scope.asset(quoteSymbol), quotes)];
-        const request = { symbol, base, quote, tick, lot: lot ?? formatUnits(1, Math.min(base.decimals, LOT_DECIMALS_DEFAULT)) };
+        const request = { symbol, base, quote, mockPrice, tick, lot: lot ?? formatUnits(1, Math.min(base.decimals, LOT_DECIMALS_DEFAULT)) };
+        if (Number(mockPrice) < Number(tick)) refuse(["mockPrice"], "must be at least one tick");
         // By itself first, so that a mistake has its line.
         planListings([request], parameters, admissions);
         return request;

@@ -1,6 +1,5 @@
 /** The sources of a venue file's feeds, and the reporter's file that they become. */
 
-import { extname } from "node:path";
 import * as z from "zod";
 import * as field from "../../../node/venue_file/fields.ts";
 import { at, refuse } from "../../../node/venue_file/mistakes.ts";
@@ -52,14 +51,13 @@ export function reporterFilesOf(given: readonly Feed[], sourcesMin: number): Ven
     const uses = sources.map(([name, each]) => at([symbol, "sources", name], () => useOf(name, each, own)));
     return [symbol, Object.fromEntries(uses)] as const;
   });
-  const copyName = (name: string, path: string): string => `${name}${extname(path) === ".gz" ? ".csv.gz" : ".csv"}`;
   const sources = [...own].map(([name, { http, headers, csv }]): [string, GivenSource] => [
     name,
-    csv === undefined ? { http, headers } : { csv: copyName(name, csv), repeat: true },
+    csv === undefined ? { http, headers } : { csv: `${name}.csv`, repeat: true },
   ]);
   const file = { ...(own.size > 0 && { sources: Object.fromEntries(sources) }), feeds: Object.fromEntries(feeds), sourcesMin };
   planFeeds(fileSchema.parse(file), { names: [...own.keys()], refuse: refuseFeed });
-  const copies = [...own].flatMap(([name, { csv }]) => (csv === undefined ? [] : [[copyName(name, csv), { copyOf: csv }] as const]));
+  const copies = [...own].flatMap(([name, { csv }]) => (csv === undefined ? [] : [[`${name}.csv`, { copyOf: csv }] as const]));
   return { [SOURCES_FILE]: { text: `${JSON.stringify(file, undefined, 2)}\n` }, ...Object.fromEntries(copies) };
 }
 

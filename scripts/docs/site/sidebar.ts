@@ -24,7 +24,7 @@ export const CHAPTERS: readonly Chapter[] = [
   },
   {
     title: "Run a venue",
-    pages: inFolder("venue", "markets feeds price-sources perpetuals settlement bridges shards fees genesis rent keys"),
+    pages: inFolder("venue", "launch venue-file markets feeds price-sources perpetuals settlement bridges shards fees genesis rent keys"),
   },
   { title: "Chaos testing", pages: inFolder("chaos", "faults scenarios reports simulator attacks profit") },
   {
@@ -34,7 +34,7 @@ export const CHAPTERS: readonly Chapter[] = [
       "network install deploy node monitoring validators slashing state-sync pruning shared-checks restore builder upgrades fast-finality releases new-chain",
     ),
   },
-  { title: "Reference", pages: inFolder("reference", "commands configuration genesis rpc result-codes costs metrics sdk") },
+  { title: "Reference", pages: inFolder("reference", "commands configuration venue genesis rpc result-codes costs metrics sdk") },
   { title: "Protocol", pages: inFolder("protocol", "consensus ledger sealing network storage") },
   { title: "Design", pages: ["docs/ARCHITECTURE.md", "docs/design/decisions.md", "docs/design/speed.md"] },
   { title: "Project", pages: ["CONTRIBUTING.md", "CHANGELOG.md"] },

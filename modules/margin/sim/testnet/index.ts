@@ -24,5 +24,6 @@ export const testnet: ModuleTestnet<PerpSettings> = {
     return { settings: { perps }, accounts, extraAssets: 0, activates: true, offOption: "--perps 0", traffic };
   },
   workload: () => ({ options: { perps: "1" } }),
+  venue: () => import("./venue.ts"),
   start: async (settings, context) => (await import("./run.ts")).startPerps(settings, context),
 };

@@ -10,6 +10,7 @@ export const testnet: ModuleTestnet<MarketSettings> = {
   },
   plan: planMarkets,
   workload: () => ({ options: { markets: "2", makers: "1", takers: "2" } }),
+  venue: () => import("./venue.ts"),
   start: async (settings, context) => (await import("./run.ts")).startMarkets(settings, context),
   plantBug: async (market) => (await import("./planted_bug.ts")).plantBug(market),
 };

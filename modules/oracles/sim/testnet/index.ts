@@ -9,5 +9,6 @@ export const testnet: ModuleTestnet<FeedSettings> = {
   parameters: { reporters: new Uint8Array(0), feeds: "" },
   plan: planFeeds,
   workload: ({ perps }) => ({ options: { feeds: `${Math.max(1, Number(perps) || 0)}` } }),
+  venue: () => import("./venue.ts"),
   start: async (settings, context) => (await import("./run.ts")).startFeeds(settings, context),
 };

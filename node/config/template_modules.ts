@@ -1,0 +1,92 @@
+/** UP8: the `modules` of a genesis template, which are written as in a plan file and are active from the first block. */
+
+import * as z from "zod";
+import type { Genesis } from "../../types/genesis.ts";
+import { DEFAULT_MEMBERS_PARAMETERS, type MembersParameters } from "../../types/members/members.ts";
+import type { ModuleApi } from "../../types/modules/declaration.ts";
+import { PLAN_MODULES_MAX } from "../../types/modules/limits.ts";
+import type { PlannedModule } from "../../types/modules/upgrade_plan.ts";
+import type { ModuleCommands } from "../cli/commands.ts";
+import { defaultParametersOf, planTermsOf } from "../cli/plan_defaults.ts";
+import { encodeModules, integer, type Mistakes, type NamedModule, type PlannableModule, strict } from "./named_modules.ts";
+import { namesOfGenesis } from "./plan_names.ts";
+
+type Chain = Pick<Genesis, "parameters" | "assets" | "markets" | "listings" | "members" | "plan">;
+
+const listError = `must be a list of at most ${PLAN_MODULES_MAX} modules, each { "name", "version", "parameters" }`;
+
+export const templateModules = z
+  .array(
+    strict({
+      name: z.string({ error: "must be the name of a module" }).describe("The module's name, as `sealstone module list` shows it."),
+      version: integer(0xffff, "the version that is to run").optional().describe("By default the latest."),
+      parameters: z.unknown().optional().describe("As in an upgrade plan. Those that have a default may be left out."),
+    }),
+    { error: listError },
+  )
+  .max(PLAN_MODULES_MAX, { error: listError })
+  .describe("The modules that are active from the start, as a plan file lists them.");
+
+/** Where a template brings a module by a key of its own. */
+const OWN_KEYS: Readonly<Record<string, string>> = {
+  markets: '"markets"',
+  members: '"members"',
+  builders: '"parameters.builderBondMin"',
+  symbols: 'the "symbol" of an asset',
+  venue: '"markets.signers"',
+};
+
+/** The chain with these modules. The path of a mistake begins with the index of its entry. */
+export function withNamedModules<C extends Chain>(
+  chain: C,
+  { entries, modules }: { readonly entries: readonly NamedModule[]; readonly modules: readonly PlannableModule<ModuleCommands>[] },
+): { readonly chain: C; readonly mistakes: Mistakes } {
+  const moduleOf = (name: string) => modules.findLast(({ api }) => api.name === name);
+  const defaultsOf = ({ name }: ModuleApi) => defaultParametersOf(moduleOf(name) ?? {}, planTermsOf(chain));
+  const { planned, mistakes } = encodeModules(entries, { modules, names: { ...namesOfGenesis(chain), feeds: [] }, defaultsOf });
+  const present = new Set([
+    ...modules.flatMap(({ api }) => (chain.plan?.modules.some(({ id }) => id === api.id) ? api.name : [])),
+    ...Object.entries({ markets: chain.markets, members: chain.members, builders: chain.parameters.builderBondMin }).flatMap(
+      ([name, has]) => (has ? name : []),
+    ),
+  ]);
+  for (const [index, { name }] of entries.entries()) {
+    const by = Object.hasOwn(OWN_KEYS, name) ? `${OWN_KEYS[name]} or "plan"` : '"plan"';
+    if (present.has(name)) mistakes.push({ path: [index], message: `${by} activates ${name} already; remove one of them` });
+    for (const { name: needed } of moduleOf(name)?.api.needs ?? []) {
+      if (present.has(needed) || entries.some((entry) => entry.name === needed)) continue;
+      const other = Object.hasOwn(OWN_KEYS, needed) ? `, or give the template ${OWN_KEYS[needed]}` : "";
+      mistakes.push({ path: [index], message: `${name} needs the module ${needed}; add that to "modules"${other}` });
+    }
+  }
+  const apiOf = ({ id }: PlannedModule): ModuleApi => modules.findLast(({ api }) => api.id === id)?.api as ModuleApi;
+  return {
+    chain: withModules(
+      chain,
+      planned.map((each) => ({ api: apiOf(each), planned: each })),
+    ),
+    mistakes,
+  };
+}
+
+/** Members and builders go into the keys that a genesis has for them, which is where nodes and clients look before the first block. */
+export function withModules<C extends Chain>(
+  chain: C,
+  modules: readonly { readonly api: ModuleApi; readonly planned: PlannedModule }[],
+): C {
+  let { parameters, members } = chain;
+  const inPlan = [...(chain.plan?.modules ?? [])];
+  for (const { api, planned } of modules) {
+    if (api.name !== "members" && api.name !== "builders") {
+      inPlan.push(planned);
+      continue;
+    }
+    const { bondMin, ...values } = api.parameters.decode(planned.parameters, 0) as Partial<MembersParameters> & {
+      readonly bondMin: bigint;
+    };
+    if (api.name === "builders") parameters = { ...parameters, builderBondMin: bondMin };
+    else members = { ...DEFAULT_MEMBERS_PARAMETERS, ...values, ...(bondMin > 0n && { bondMin }) };
+  }
+  const plan = { name: chain.plan?.name ?? "genesis", sequence: 0, height: 0, modules: inPlan.sort((left, right) => left.id - right.id) };
+  return { ...chain, parameters, ...(members && { members }), ...(inPlan.length > 0 && { plan }) };
+}

@@ -1,0 +1,21 @@
+/** VF5: what a venue contributes to a genesis, of a real network or of a testnet: all but the name, the time and the validators. */
+
+import { parseUnits } from "../../types/assets/units.ts";
+import type { Genesis, GenesisBalance } from "../../types/genesis.ts";
+import type { AccountId } from "../../types/ids.ts";
+import { withModules } from "../config/template_modules.ts";
+import { FUNDS_DEFAULT } from "./accounts.ts";
+import type { Venue } from "./venue.ts";
+
+export type VenueGenesis = Pick<Genesis, "parameters" | "assets" | "balances" | "markets" | "listings" | "members" | "plan">;
+
+/** `validators` are the accounts of their Ed25519 keys. Where the set can change, these pay for votes and key rotations. */
+export function venueGenesisOf({ parameters, assets, accounts, modules }: Venue, validators: readonly AccountId[]): VenueGenesis {
+  const balances = accounts.flatMap(({ id, balances: own }) => own.map((balance): GenesisBalance => ({ account: id, ...balance })));
+  const core: VenueGenesis = { parameters, assets: assets.map(({ asset, decimals, issuer }) => ({ asset, decimals, issuer })), balances };
+  const genesis = withModules<VenueGenesis>(Object.assign(core, ...modules.map((module) => module.genesis)), modules);
+  if (genesis.members === undefined) return genesis;
+  const { feeAsset: asset } = parameters;
+  const amount = parseUnits(FUNDS_DEFAULT, assets.find((each) => each.asset === asset)?.decimals ?? 0);
+  return { ...genesis, balances: [...balances, ...validators.map((account) => ({ account, asset, amount }))] };
+}

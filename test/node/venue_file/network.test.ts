@@ -1,0 +1,152 @@
+/** `init --venue`, `network init --venue`, and the `modules` of a template: what they write, and that a ledger starts from it. */
+
+import { existsSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import t from "tap";
+import { ed25519PublicKeyOf } from "../../../crypto/ed25519_sodium.ts";
+import { revisionOf } from "../../../crypto/planned_revision.ts";
+import { MODULES } from "../../../modules/index.ts";
+import { readReporterConfig } from "../../../modules/oracles/node/reporter/config.ts";
+import { readGenesis } from "../../../node/config/genesis_file.ts";
+import { readAccountNames } from "../../../node/venue_file/account_names.ts";
+import { knownModulesOf } from "../../../node/venue_file/file_schema.ts";
+import { initProject } from "../../../scripts/sealstone/init.ts";
+import { venueProject } from "../../../scripts/sealstone/init_venue.ts";
+import { initNetwork } from "../../../scripts/sealstone/network_init.ts";
+import { describeNetwork } from "../../../scripts/sealstone/network_text.ts";
+import { venueChoiceOf } from "../../../testnet/venue/option.ts";
+import { readTestnetVenue } from "../../../testnet/venue/testnet_venue.ts";
+import { fromHex, toHex } from "../../../types/bytes.ts";
+import { LATEST_REVISION } from "../../../types/revisions.ts";
+import { idOf, ledgerOf, venueOf } from "./support.ts";
+
+t.setTimeout(240_000);
+
+const base = mkdtempSync(join(tmpdir(), "sealstone-venue-"));
+t.teardown(() => rmSync(base, { recursive: true, force: true }));
+let count = 0;
+
+function fileOf(text) {
+  const file = join(base, `file${++count}`);
+  writeFileSync(file, text);
+  return file;
+}
+
+async function init(options) {
+  const network = await initNetwork(join(base, `net${++count}`), options);
+  const path = (...names) => join(network.directory, ...names);
+  return { network, path, genesis: await readGenesis(path(network.files.find((file) => file.endsWith("genesis.json")))) };
+}
+
+const namesIn = ({ plan }) => plan.modules.map(({ id }) => MODULES.find(({ api }) => api.id === id).api.name);
+
+t.test("the file of init --venue gives a network with all its modules, keys and reporters", async (t) => {
+  const project = initProject(join(base, "project"), await venueProject("my-venue"));
+  t.same(project.files, ["venue.yaml", "venue.schema.json", "README.md", ".gitignore", "package.json"]);
+  t.throws(() => initProject(project.directory, { examples: {}, texts: { "venue.yaml": "" } }), /already has venue.yaml/);
+  const { network, path, genesis } = await init({ venue: join(project.directory, "venue.yaml") });
+  t.match([genesis.name, genesis.validators.length, revisionOf(genesis)], ["my-venue", 4, LATEST_REVISION]);
+  t.same(namesIn(genesis), ["markets", "symbols", "venue", "oracles", "margin", "guards", "fees", "revision"]);
+  const names = await readAccountNames(network.directory);
+  for (const { name, seedFile } of network.venue.accounts) {
+    t.equal(toHex(ed25519PublicKeyOf(fromHex(readFileSync(path(seedFile), "utf8").trim()))), names.get(name), name);
+    t.equal(statSync(path(seedFile)).mode & 0o777, 0o600);
+  }
+  t.match(
+    genesis.balances.find(({ account }) => account === names.get("reporter-4")),
+    { amount: 1_000_000_000n },
+  );
+  t.match(await readReporterConfig(path("reporter-4", "sources.json"), {}), { symbols: ["BTC/USD"], rates: ["USDT/USD"] });
+  t.match(
+    describeNetwork(network, { directory: "net" }),
+    "reporter net/reporter-2/sources.json --seed-file net/reporter-2/account.seed --node http://127.0.0.1:8081",
+  );
+});
+
+t.test("the file's hosts get the reporters, except one that has a key of its own", async (t) => {
+  const venue = fileOf(
+    `hosts: [203.0.113.1, 203.0.113.2]\naccounts: { reporter-2: { id: ${idOf("other")} } }\nfeeds: { prices: { BTC/USD: } }`,
+  );
+  const { network, path } = await init({ venue, deploy: "systemd" });
+  t.same(
+    network.validators.map(({ host }) => host),
+    ["203.0.113.1", "203.0.113.2"],
+  );
+  t.same(
+    ["sources.json", "account.seed"].map((name) => existsSync(path("reporter-2", name))),
+    [true, false],
+  );
+  t.equal(network.files.filter((file) => /reporter.*\.service$/.test(file)).length, 3);
+  await t.rejects(init({ venue: fileOf("hosts: [a b]") }), /the venue file .*, hosts: "a b" is neither/);
+});
+
+t.test("VF4: every module starts with its defaults", async (t) => {
+  const known = await knownModulesOf(MODULES);
+  const keysOf = (wanted) =>
+    known.flatMap(({ api, section }) => (wanted(section) && api.name !== "revision" ? `${section?.key ?? api.name}: {}` : []));
+  const venue = await venueOf(`{ ${keysOf((section) => section)}, modules: { ${keysOf((section) => !section)} } }`);
+  t.equal(venue.modules.length, known.length - 1);
+  const { genesis, ledger } = await ledgerOf(venue);
+  t.match(genesis, { members: { epochRules2FromHeight: 1 }, parameters: { builderBondMin: 1_000_000n } });
+  t.ok(
+    genesis.balances.some(({ account }) => account === idOf("validator")),
+    "a validator can pay for its votes",
+  );
+  t.equal(ledger.modules.active.length + ledger.modules.configured.length, known.length);
+});
+
+t.test("VF5: a testnet's genesis has the file's chain, and options cannot change that", async (t) => {
+  const text = "assets: { ETH: { decimals: 18 }, USD: }\nchain: { feeAsset: USD }\naccounts: { alice: { balances: [2 ETH] } }\nguards:";
+  const modules = MODULES.map((entry) => ({ ...entry, name: entry.api.name }));
+  const testnet = await readTestnetVenue(fileOf(text), modules);
+  const plain = { validators: [], parameters: {} };
+  const genesis = testnet.genesisOf(plain, { accounts: [], devAccounts: [{ account: idOf("test") }] });
+  t.same(namesIn(genesis), ["markets", "symbols", "venue", "oracles", "margin", "guards"]);
+  t.equal(genesis.assets[1].issuer, testnet.issuer.account);
+  t.same(
+    genesis.balances.map(({ asset, amount }) => [asset, amount]),
+    [
+      [1, 2n * 10n ** 18n],
+      [2, 10n ** 8n],
+      [2, 10n ** 8n],
+      [1, 10n ** 27n],
+      [2, 10n ** 15n],
+    ],
+  );
+  t.throws(() => venueChoiceOf({ venue: "venue.yaml", perps: "1" }), /--perps goes without --venue/);
+});
+
+const TEMPLATE = {
+  parameters: { feeAsset: 1 },
+  assets: [
+    { asset: 1, symbol: "USD", decimals: 6, issuer: idOf("issuer") },
+    { asset: 2, symbol: "ETH", decimals: 18, issuer: idOf("issuer") },
+  ],
+  markets: { venue: idOf("venue"), list: [{ symbol: "ETH/USD", tick: "0.01", lot: "0.001" }] },
+};
+const fromModules = (modules) => init({ validators: "1", template: fileOf(JSON.stringify({ ...TEMPLATE, modules })) });
+const VENUE = { name: "venue", parameters: { keys: [idOf("venue")], threshold: 1, guardian: idOf("guardian") } };
+const ORACLES = { name: "oracles", version: 1, parameters: { feeds: "ETH/USD:2", reporters: ["a", "b", "c", "d"].map(idOf) } };
+const marginWith = (terms) => ({
+  name: "margin",
+  parameters: { contracts: [{ feed: "ETH/USD", quote: "USD", lot: "0.01", tick: "0.1", ...terms }] },
+});
+
+t.test("UP8: a template's modules are active from genesis", async (t) => {
+  const { genesis } = await fromModules([marginWith({}), VENUE, ORACLES, { name: "members" }]);
+  t.same(namesIn(genesis), ["markets", "symbols", "venue", "oracles", "margin", "revision"]);
+  t.match(genesis.members, { seatsMax: 32 });
+});
+
+t.test("UP8: a template's modules that cannot start are refused with the cause, before a file is written", async (t) => {
+  for (const [modules, message] of [
+    [[ORACLES], /modules\[0\]: oracles needs the module venue; .*"markets.signers"/],
+    [[VENUE, { ...ORACLES, parameters: { feeds: "ETH/USD:2", reporters: "" } }], /modules\[1\]\.parameters.*reporters/],
+    [[{ name: "symbols", parameters: { registrar: idOf("venue") } }], /activates symbols already/],
+    [[VENUE, ORACLES, marginWith({ lot: "0.0000001" })], /its modules cannot start:\n.*margin cannot list ETH\/USD/],
+  ]) {
+    await t.rejects(fromModules(modules), message);
+    t.notOk(existsSync(join(base, `net${count}`)));
+  }
+});
