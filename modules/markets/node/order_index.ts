@@ -1,12 +1,11 @@
 /** Indexes the events of each order and the trades of each account. Like the history of accounts (I4), it is written after execution in short steps.
  *  Quotes are indexed only by their trades. */
 
-import { sha256 } from "../../../crypto/hashes.ts";
+import { hash } from "node:crypto";
 import { createBackgroundWork } from "../../../node/history/background.ts";
 import type { Logger } from "../../../node/operator/logger.ts";
 import type { HistoryRanges } from "../../../storage/indexes/history_ranges.ts";
 import type { TransactionLocation } from "../../../storage/interface.ts";
-import { asciiBytes, toHex } from "../../../types/bytes.ts";
 import { type AccountId, type BlockHash, Height } from "../../../types/ids.ts";
 import { MARKET_EVENT_BYTES, type MarketEvent } from "../../../types/markets/market_event.ts";
 import { ORDER_ID_MAX, type SubaccountId } from "../../../types/markets/markets.ts";
@@ -51,7 +50,7 @@ export function startOrderIndex(options: {
     const placed = eventsButOfQuotes(block.events.subarray(0, EVENTS_MAX * MARKET_EVENT_BYTES));
     for (const { index, event, names } of withNames(placed, block, (slot) => recorder.nameOf(slot, height))) {
       const keys = keysOf(event, (slot) => names.get(slot));
-      if (keys.size > 0) places.note({ height, index }, keys);
+      if (keys.length > 0) places.note({ height, index }, keys);
     }
     places.finish(height, blockHash);
     return true;
@@ -84,18 +83,19 @@ export function startOrderIndex(options: {
   };
 }
 
-/** An order is indexed like an account, under the hash of its name. */
-const keyOf = ({ owner, number, id }: OrderName): AccountId => toHex<AccountId>(sha256(asciiBytes(`${owner}/${number}/${id}`)));
+/** An order is indexed like an account, under the hash of its name. From text to text, that takes a quarter of the time. */
+const keyOf = ({ owner, number, id }: OrderName): AccountId => hash("sha256", `${owner}/${number}/${id}`, "hex") as AccountId;
 
 /** The keys of an event: the owners of a trade, and its orders unless they are quotes. */
-function keysOf(event: MarketEvent, nameOf: (slot: number) => SubaccountId | undefined): ReadonlySet<AccountId> {
-  const keys = new Set<AccountId>();
+function keysOf(event: MarketEvent, nameOf: (slot: number) => SubaccountId | undefined): readonly AccountId[] {
+  const keys: AccountId[] = [];
+  const add = (key: AccountId): void => void (keys.includes(key) || keys.push(key));
   const orders = event.type === "market" ? [] : event.type === "fill" ? [event.buyer, event.seller] : [event];
   for (const { subaccount, id } of orders) {
     const name = nameOf(subaccount);
     if (name === undefined) continue;
-    if (event.type === "fill") keys.add(name.owner);
-    if (id < ORDER_ID_MAX) keys.add(keyOf({ ...name, id }));
+    if (event.type === "fill") add(name.owner);
+    if (id < ORDER_ID_MAX) add(keyOf({ owner: name.owner, number: name.number, id }));
   }
   return keys;
 }
