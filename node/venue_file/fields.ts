@@ -14,6 +14,7 @@ import {
   trimZeros,
 } from "../../types/assets/units.ts";
 import type { NamedAsset } from "../../types/markets/listing.ts";
+import { isRecord } from "../../types/modules/declaration_check.ts";
 import { meantHint } from "../../types/near.ts";
 import { FEED_SYMBOL_RULE, isFeedSymbol } from "../../types/oracles/feeds.ts";
 import { DURATION_PATTERN, formatDuration, parseDuration } from "../command/duration.ts";
@@ -158,6 +159,10 @@ export function keys<Shape extends z.ZodRawShape>(shape: Shape) {
     issue.code === "unrecognized_keys" ? `unknown key${hintOf(issue.keys[0] ?? "")}` : `must have keys: ${known.join(", ")}`;
   return z.strictObject(shape, { error });
 }
+
+/** An object for which the value of one key may stand alone. A union would not say which key is wrong. */
+export const orShort = <Schema extends z.ZodType>(schema: Schema, key: string) =>
+  z.preprocess((given) => (isRecord(given) ? given : { [key]: given }), schema).meta({ orText: true });
 
 /** An object whose keys the user chooses. It is read as a list, in the order of the file. */
 export function named<Value extends z.ZodType>({ expected, isValid }: KeyRule, value: Value, max: number) {

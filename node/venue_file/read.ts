@@ -8,9 +8,10 @@ import type { NamedAsset } from "../../types/markets/listing.ts";
 import { isRecord } from "../../types/modules/declaration_check.ts";
 import { meantHint } from "../../types/near.ts";
 import { SEALING_SUITES } from "../../types/sealing/sealing.ts";
+import { usageFailure } from "../command/failure.ts";
 import { DEFAULT_PARAMETERS } from "../config/genesis_file.ts";
 import { symbolListOf } from "../config/genesis_venue.ts";
-import { readTextFile } from "../config/text_file.ts";
+import { decodeText, readBytes } from "../config/text_file.ts";
 import { readYaml } from "../config/yaml_text.ts";
 import { type AccountOf, createAccounts } from "./accounts.ts";
 import { resolveByName } from "./by_name.ts";
@@ -33,7 +34,14 @@ type Given = z.output<z.ZodObject<typeof CORE_SHAPE>> & { readonly modules: Read
 
 /** Throws CommandFailure. */
 export async function readVenue(path: string, options: VenueOptions): Promise<Venue> {
-  return parseVenue(await readTextFile(path, "the venue file"), { ...options, file: path });
+  const bytes = await readBytes(path, "the venue file");
+  const decoded = decodeText(bytes);
+  if (decoded.ok) return parseVenue(decoded.text, { ...options, file: path });
+  // VF1: in a code page such as Windows-1252, only the comments usually differ from UTF-8.
+  const text = new TextDecoder("latin1").decode(bytes);
+  const yaml = readYaml(text, "failsafe");
+  if (yaml.ok && !text.includes("\0") && /^[ -~]*$/.test(JSON.stringify(yaml.value))) return parseVenue(text, { ...options, file: path });
+  throw usageFailure(`the venue file ${path} ${decoded.message}`);
 }
 
 /** `file` is for messages. Throws CommandFailure "usage" with all mistakes of form, or else the first one between values. */

@@ -1,11 +1,9 @@
 /** The sources of a venue file's feeds, and the reporter's file that they become. */
 
-import * as z from "zod";
 import * as field from "../../../node/venue_file/fields.ts";
 import { at, refuse } from "../../../node/venue_file/mistakes.ts";
 import type { VenueProgram } from "../../../node/venue_file/venue.ts";
 import { InputError } from "../../../types/assets/units.ts";
-import { isRecord } from "../../../types/modules/declaration_check.ts";
 import { fileSchema, type GivenSelector, type GivenSource, SOURCES_MAX } from "../node/reporter/config_schema.ts";
 import { planFeeds } from "../node/reporter/feed_config.ts";
 import { presetOf } from "../node/reporter/preset_config.ts";
@@ -13,11 +11,15 @@ import { PRESETS } from "../node/reporter/presets.ts";
 
 export const SOURCES_FILE = "sources.json";
 
+const HEADER = { expected: "the name of a header", isValid: (key: string) => /^[\w-]+$/.test(key) };
+const HEADERS_MAX = 32;
+
 const source = field.keys({
   pair: field.pair.optional().describe("For an exchange: the pair that it lists."),
   http: field.text.optional().describe("For a source of your own: an address that responds with JSON."),
-  headers: z
-    .record(z.string(), field.text, { error: "must have the headers' names as keys" })
+  headers: field
+    .named(HEADER, field.text, HEADERS_MAX)
+    .transform((entries): Record<string, string> => Object.fromEntries(entries))
     .optional()
     .describe("The headers of that request."),
   csv: field.text.optional().describe("For a rehearsal: a price file, which is replayed in a loop."),
@@ -25,19 +27,16 @@ const source = field.keys({
   times: field.decimal.optional().describe("A factor, as for a feed of 1,000 coins."),
 });
 
-type Source = z.output<typeof source>;
-
-/** A union would not say which key is wrong. */
-const pairOrSource = z.preprocess((given) => (isRecord(given) ? given : { pair: given }), source).meta({ orText: true });
+type Source = ReturnType<typeof source.parse>;
 
 export const sourcesSchema = field
-  .named(field.NAME, pairOrSource, SOURCES_MAX)
+  .named(field.NAME, field.orShort(source, "pair"), SOURCES_MAX)
   .optional()
   .describe(
     `Each is one of ${[...PRESETS.keys()].join(", ")} with its pair, or a source of your own. By default binance, okx, bitstamp, coinbase and kraken.`,
   );
 
-type Feed = readonly [symbol: string, { readonly sources?: z.output<typeof sourcesSchema> }];
+type Feed = readonly [symbol: string, { readonly sources?: ReturnType<typeof sourcesSchema.parse> }];
 
 const fail = (message: string): never => {
   throw new InputError(message);

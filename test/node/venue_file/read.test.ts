@@ -40,7 +40,7 @@ t.test("the example gives its contract, keys and reporters' file", async (t) => 
     ["reporter-1", "reporter-2", "reporter-3", "reporter-4"],
   );
   t.match(JSON.parse(programs[0].files["sources.json"].text).feeds["BTC/USD"], { "binance:BTC/USDT": {}, "kraken:BTC/USD": {} });
-  t.ok(EXAMPLE.split("\n").every((line) => line.length <= 100));
+  t.match(EXAMPLE, /^([ -~]{0,100}\n)+$/, "short lines of ASCII, which every editor keeps");
 });
 
 t.test("VF1: encodings, line ends and quotes do not change the venue", async (t) => {
@@ -54,12 +54,15 @@ t.test("VF1: encodings, line ends and quotes do not change the venue", async (t)
     CR: Buffer.from(EXAMPLE.replaceAll("\n", "\r")),
     "UTF-16LE": Buffer.from(`\ufeff${EXAMPLE}`, "utf16le"),
     "UTF-16BE without a mark": Buffer.from(EXAMPLE, "utf16le").swap16(),
+    "a comment in Latin-1": Buffer.from(`${EXAMPLE}# Zürich\n`, "latin1"),
     "all in quotes": Buffer.from(quoted.toString()),
     JSON: Buffer.from(JSON.stringify(parse(EXAMPLE))),
   })) {
     writeFileSync(join(folder, "venue.yaml"), bytes);
     t.strictSame(venueGenesisOf(await readVenue(join(folder, "venue.yaml"), OPTIONS), []), wanted, name);
   }
+  writeFileSync(join(folder, "venue.yaml"), Buffer.from("hosts: [zürich]", "latin1"));
+  await t.rejects(readVenue(join(folder, "venue.yaml"), OPTIONS), /is not in UTF-8: line 1/);
 });
 
 t.test("VF1: YAML's traps do no harm, and no digit is lost", async (t) => {
