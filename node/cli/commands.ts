@@ -1,6 +1,7 @@
 /** How a module adds commands to the command line. */
 
 import type { Command } from "commander";
+import type { PlanDefaults } from "../config/plan_defaults.ts";
 import type { PlanForm } from "../config/plan_values.ts";
 import type { NodeChoice } from "./node_option.ts";
 
@@ -31,15 +32,7 @@ export interface ModuleCommands {
   /** The "parameters" that `upgrade plan` writes. Null stands for a value that the operators must fill in. */
   readonly planDraft?: ((choice: NodeChoice) => Promise<unknown>) | undefined;
   /** Values for the parameters that the draft would leave null. */
-  readonly planDefaults?: ((terms: PlanTerms) => Readonly<Record<string, unknown>>) | undefined;
-}
-
-/** What defaults for prices and deposits are derived from. */
-export interface PlanTerms {
-  readonly feePerTransaction: number;
-  readonly feePerOperation: number;
-  /** 10^exponent whole units of the fee asset, in smallest units and at least 1. Undefined if genesis does not list that asset. */
-  readonly amountOf: (exponent: number) => bigint | undefined;
+  readonly planDefaults?: PlanDefaults | undefined;
 }
 
 /** What the command line needs of one entry of the module list. */

@@ -5,7 +5,6 @@ import { areParametersOfOneFormat, type ChainParameters, FIRST_RULES_PARAMETERS 
 import { GENESIS_ASSETS_MAX } from "../../types/limits.ts";
 import { DEFAULT_MEMBERS_PARAMETERS, type MembersParameters } from "../../types/members/members.ts";
 import { FIRST_RULES } from "../../types/protocol_rules.ts";
-import type { ModuleCommands } from "../cli/commands.ts";
 import { usageFailure } from "../command/failure.ts";
 import {
   ASSETS_ABOUT,
@@ -66,7 +65,7 @@ export type GenesisTemplate = Omit<z.output<typeof genesisTemplateSchema>, "modu
 
 interface TemplateContext {
   /** Those that it may name. */
-  readonly modules?: readonly PlannableEntry<ModuleCommands>[];
+  readonly modules?: readonly PlannableEntry[];
   /** May add defaults to the JSON before it is validated. */
   readonly complete?: (json: unknown) => unknown;
 }

@@ -9,12 +9,14 @@ import { isRecord } from "../../types/modules/declaration_check.ts";
 import { PLAN_MODULES_MAX } from "../../types/modules/limits.ts";
 import type { PlannedModule } from "../../types/modules/upgrade_plan.ts";
 import { meantHint } from "../../types/near.ts";
+import type { PlanDefaults } from "./plan_defaults.ts";
 import { NO_NAMES, type PlanNames } from "./plan_names.ts";
 import { type PlanForm, type ReadingContext, readableFieldsOf } from "./plan_values.ts";
 
 /** The part of a module's commands that reading a plan needs. */
 interface PlanEncoding {
   readonly planParameters?: ((json: unknown) => Uint8Array | Mistakes) | undefined;
+  readonly planDefaults?: PlanDefaults | undefined;
   readonly planForm?: PlanForm | undefined;
 }
 

@@ -6,9 +6,8 @@ import { DEFAULT_MEMBERS_PARAMETERS, type MembersParameters } from "../../types/
 import type { ModuleApi } from "../../types/modules/declaration.ts";
 import { PLAN_MODULES_MAX } from "../../types/modules/limits.ts";
 import type { PlannedModule } from "../../types/modules/upgrade_plan.ts";
-import type { ModuleCommands } from "../cli/commands.ts";
-import { defaultParametersOf, planTermsOf } from "../cli/plan_defaults.ts";
 import { encodeModules, integer, type Mistakes, type NamedModule, type PlannableModule, strict } from "./named_modules.ts";
+import { defaultParametersOf, planTermsOf } from "./plan_defaults.ts";
 import { namesOfGenesis } from "./plan_names.ts";
 
 type Chain = Pick<Genesis, "parameters" | "assets" | "markets" | "listings" | "members" | "plan">;
@@ -39,7 +38,7 @@ const OWN_KEYS: Readonly<Record<string, string>> = {
 /** The chain with these modules. The path of a mistake begins with the index of its entry. */
 export function withNamedModules<C extends Chain>(
   chain: C,
-  { entries, modules }: { readonly entries: readonly NamedModule[]; readonly modules: readonly PlannableModule<ModuleCommands>[] },
+  { entries, modules }: { readonly entries: readonly NamedModule[]; readonly modules: readonly PlannableModule[] },
 ): { readonly chain: C; readonly mistakes: Mistakes } {
   const moduleOf = (name: string) => modules.findLast(({ api }) => api.name === name);
   const defaultsOf = ({ name }: ModuleApi) => defaultParametersOf(moduleOf(name) ?? {}, planTermsOf(chain));

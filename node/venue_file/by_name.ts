@@ -2,8 +2,8 @@
 
 import { InputError } from "../../types/assets/units.ts";
 import { isRecord } from "../../types/modules/declaration_check.ts";
-import { defaultParametersOf, planTermsOf } from "../cli/plan_defaults.ts";
 import { encodeModules } from "../config/named_modules.ts";
+import { defaultParametersOf, planTermsOf } from "../config/plan_defaults.ts";
 import { namesOfGenesis, type PlanNames } from "../config/plan_names.ts";
 import { readableFieldsOf } from "../config/plan_values.ts";
 import { flag } from "./fields.ts";

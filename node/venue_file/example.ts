@@ -33,7 +33,7 @@ assets:
   ETH: { decimals: 18 }
 
 # "network init" makes a key for each account, unless you give the id of an existing one, as in
-# "alice: { id: ... }". One without balances starts with 100 USD for its fees. All these balances are
+# "alice: { id: ... }". One without balances starts with 100 USD for its fees. These balances are
 # new money, so back them or delete them before you let customers in.
 accounts:
   maker: { balances: [100000 USD, 10 ETH] }

@@ -2,7 +2,6 @@
 
 import * as z from "zod";
 import { declaredVersionsOf, type ModuleApi } from "../../types/modules/declaration.ts";
-import type { ModuleCommands } from "../cli/commands.ts";
 import type { PlannableModule } from "../config/named_modules.ts";
 import { readableFieldsOf } from "../config/plan_values.ts";
 import { CORE_SHAPE } from "./core_schema.ts";
@@ -10,7 +9,7 @@ import { keys } from "./fields.ts";
 import type { VenueModuleEntry, VenueSection } from "./venue.ts";
 
 /** In its latest version. */
-export type KnownModule = PlannableModule<ModuleCommands> & { readonly section: VenueSection | undefined };
+export type KnownModule = PlannableModule & { readonly section: VenueSection | undefined };
 
 /** Each module once, in the order of the list. */
 export function knownModulesOf(entries: readonly VenueModuleEntry[]): Promise<readonly KnownModule[]> {

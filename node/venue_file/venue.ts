@@ -6,7 +6,6 @@ import type { AccountId } from "../../types/ids.ts";
 import type { NamedAsset } from "../../types/markets/listing.ts";
 import type { ModuleApi } from "../../types/modules/declaration.ts";
 import type { PlannedModule } from "../../types/modules/upgrade_plan.ts";
-import type { ModuleCommands } from "../cli/commands.ts";
 import type { PlannableEntry } from "../config/named_modules.ts";
 
 export interface Venue {
@@ -96,7 +95,7 @@ export interface SectionScope {
 }
 
 /** What reading a venue file needs of one entry of the module list. */
-export interface VenueModuleEntry extends PlannableEntry<ModuleCommands> {
+export interface VenueModuleEntry extends PlannableEntry {
   readonly section?: () => Promise<{ readonly section: VenueSection }>;
 }
 

@@ -4,7 +4,6 @@ import { randomBytes } from "node:crypto";
 import { ed25519PublicKeyOf } from "../../crypto/ed25519_sodium.ts";
 import { chainIdOf } from "../../crypto/hashes.ts";
 import { MODULES } from "../../modules/index.ts";
-import type { ModuleCommands } from "../../node/cli/commands.ts";
 import { warn } from "../../node/cli/outcome.ts";
 import { CommandFailure, usageFailure } from "../../node/command/failure.ts";
 import { finalityChoiceOf } from "../../node/command/finality_option.ts";
@@ -102,7 +101,7 @@ interface NewChain {
   readonly summary: Pick<NetworkSummary, "account" | "issuer" | "venue">;
 }
 
-async function fromTemplate(file: string | undefined, modules: readonly PlannableEntry<ModuleCommands>[]): Promise<NewChain> {
+async function fromTemplate(file: string | undefined, modules: readonly PlannableEntry[]): Promise<NewChain> {
   const [issuer, funded] = [newAccount("issuer.seed"), newAccount("account.seed")];
   const template = withFunds(await templateOf(file, issuer.id, modules), funded.id);
   const isIssuing = template.assets.some((asset) => asset.issuer === issuer.id);
@@ -168,7 +167,7 @@ function newAccount(seedFile: string): NewAccount & { readonly seed: string } {
 function templateOf(
   file: string | undefined,
   issuer: AccountId,
-  modules: readonly PlannableEntry<ModuleCommands>[],
+  modules: readonly PlannableEntry[],
 ): Promise<GenesisTemplate> | GenesisTemplate {
   const complete = (json: unknown): unknown => withDefaults(json, issuer);
   return file === undefined ? genesisTemplateSchema.parse(complete({})) : readTemplate(file, warn, { modules, complete });

@@ -1,10 +1,10 @@
 /** `sealstone upgrade plan`: drafts the plan that takes modules to their latest versions, from what a node says about its chain. */
 
-import type { ModuleCommands, PlanTerms } from "../../node/cli/commands.ts";
+import type { ModuleCommands } from "../../node/cli/commands.ts";
 import { answered, type NodeChoice, rpcOf } from "../../node/cli/node_option.ts";
-import { defaultParametersOf, planTermsOf } from "../../node/cli/plan_defaults.ts";
 import { usageFailure } from "../../node/command/failure.ts";
 import type { PlannableModule } from "../../node/config/named_modules.ts";
+import { defaultParametersOf, type PlanTerms, planTermsOf } from "../../node/config/plan_defaults.ts";
 import { readableFieldsOf } from "../../node/config/plan_values.ts";
 import { declaredVersionsOf, type ModuleApi } from "../../types/modules/declaration.ts";
 import { REVISION_MODULES, revision } from "../../types/modules/revision.ts";

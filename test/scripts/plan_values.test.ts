@@ -2,8 +2,8 @@
 
 import t from "tap";
 import { MODULES } from "../../modules/index.ts";
-import { defaultParametersOf, planTermsOf } from "../../node/cli/plan_defaults.ts";
 import { encodeModules, plannableOf } from "../../node/config/named_modules.ts";
+import { defaultParametersOf, planTermsOf } from "../../node/config/plan_defaults.ts";
 
 const modules = await plannableOf(MODULES);
 const assets = [

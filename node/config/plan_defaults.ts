@@ -2,7 +2,16 @@
 
 import { toHex } from "../../types/bytes.ts";
 import type { Genesis } from "../../types/genesis.ts";
-import type { ModuleCommands, PlanTerms } from "./commands.ts";
+
+/** What defaults for prices and deposits are derived from. */
+export interface PlanTerms {
+  readonly feePerTransaction: number;
+  readonly feePerOperation: number;
+  /** 10^exponent whole units of the fee asset, in smallest units and at least 1. Undefined if genesis does not list that asset. */
+  readonly amountOf: (exponent: number) => bigint | undefined;
+}
+
+export type PlanDefaults = (terms: PlanTerms) => Readonly<Record<string, unknown>>;
 
 interface ChainTerms {
   readonly parameters: Pick<Genesis["parameters"], "feeAsset" | "feePerTransaction" | "feePerOperation">;
@@ -17,7 +26,10 @@ export function planTermsOf({ assets, parameters }: ChainTerms): PlanTerms {
 }
 
 /** As JSON of a plan file. Accounts have no default. */
-export function defaultParametersOf({ planDefaults }: Pick<ModuleCommands, "planDefaults">, terms: PlanTerms): Record<string, unknown> {
+export function defaultParametersOf(
+  { planDefaults }: { readonly planDefaults?: PlanDefaults | undefined },
+  terms: PlanTerms,
+): Record<string, unknown> {
   const jsonOf = (value: unknown): unknown => (typeof value === "bigint" ? `${value}` : value instanceof Uint8Array ? toHex(value) : value);
   const entries = Object.entries(planDefaults?.(terms) ?? {}).filter(([, value]) => value !== undefined);
   return Object.fromEntries(entries.map(([field, value]) => [field, jsonOf(value)]));
