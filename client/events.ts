@@ -40,6 +40,9 @@ export interface FollowEventsOptions {
   readonly account?: AccountId | undefined;
   /** Limits market events to this market. */
   readonly market?: number | undefined;
+  /** Called once for each height, in order, when the loop has taken all its events. Store that height to resume without a gap. What it
+   *  throws ends the loop. */
+  readonly onHeight?: ((height: Height) => void) | undefined;
   readonly signal?: AbortSignal | undefined;
   /** Defaults to the runtime's `fetch`. */
   readonly fetch?: Fetch | undefined;
@@ -113,8 +116,11 @@ function createSource(
     let hasWorked = false;
     for await (const item of connection?.events ?? []) {
       hasWorked = true;
+      const { next } = cursor;
       const event = cursor.take(item);
-      if (event !== undefined) yield event;
+      if (event !== undefined && (event.type !== "block" || !addsBlocks(options))) yield event;
+      const height = item.type === "block" || item.type === "upTo" ? integerOf(item.height) : undefined;
+      if (height !== undefined && height >= (next ?? 0)) options.onHeight?.(height as Height);
     }
     return hasWorked;
   }
@@ -155,9 +161,14 @@ function isReachable({ url }: Target, options: Pick<FollowEventsOptions, "fetch"
   return options.fetch !== undefined || httpUrlOf(url, page?.href) !== undefined;
 }
 
-function queryOf({ types, account, market }: Omit<FollowEventsOptions, "baseUrl">, from: Height): string {
+/** On the event stream only a block event marks the end of each height. */
+const addsBlocks = ({ types, onHeight }: Omit<FollowEventsOptions, "baseUrl">): boolean =>
+  onHeight !== undefined && types?.includes("block") === false;
+
+function queryOf(options: Omit<FollowEventsOptions, "baseUrl">, from: Height): string {
+  const { types, account, market } = options;
   const query = new URLSearchParams({ from: String(from) });
-  if (types !== undefined) query.set("types", types.join());
+  if (types !== undefined) query.set("types", [...types, ...(addsBlocks(options) ? ["block"] : [])].join());
   if (account !== undefined) query.set("account", account);
   if (market !== undefined) query.set("market", String(market));
   if (types?.includes("finality") === true) query.set("fast", "1");

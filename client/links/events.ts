@@ -13,6 +13,7 @@ export interface LinkEventFilter {
   readonly account: AccountId;
   readonly types: readonly string[];
   readonly market?: number | undefined;
+  readonly wantsEachHeight?: boolean | undefined;
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -21,7 +22,7 @@ const REPEATS_MAX = 2;
 
 /** `url` is that of the link, without a query. */
 export function openEventLink(url: string, from: Height, filter: LinkEventFilter): EventConnection {
-  const { account, types, market, signal } = filter;
+  const { account, types, market, wantsEachHeight, signal } = filter;
   const isWanted = (event: JsonObject): boolean =>
     event.type === "upTo" || (types.includes(event.type as string) && event.market === (market ?? event.market));
   let [height, repeats]: [unknown, number] = [undefined, 0];
@@ -31,7 +32,7 @@ export function openEventLink(url: string, from: Height, filter: LinkEventFilter
     if (last?.type === "upTo") [height, repeats] = [last.height, last.height === height ? repeats + 1 : 0];
     return repeats > REPEATS_MAX ? undefined : events?.filter(isWanted);
   }
-  return openSocket(WebSocket, `${url}?account=${account}&from=${from}`, signal, read);
+  return openSocket(WebSocket, `${url}?account=${account}&from=${from}${wantsEachHeight ? "&heights=1" : ""}`, signal, read);
 }
 
 /** Undefined if the message is malformed. The connection then ends, since skipping a part could lose a fill. */

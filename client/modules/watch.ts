@@ -12,7 +12,7 @@ import { idOf, type Session } from "./session.ts";
 
 export type WatchedEvent = Exclude<ChainEvent, { readonly type: "refused" }>;
 
-export interface WatchOptions extends Pick<FollowEventsOptions, "types" | "market" | "signal"> {
+export interface WatchOptions extends Pick<FollowEventsOptions, "types" | "market" | "onHeight" | "signal"> {
   /** Limits receipts to transactions that this account sent or that name it, and market events to its orders. */
   readonly account?: string | undefined;
   /** The first height. Default: the next block when the loop begins. */
@@ -35,13 +35,14 @@ const ORDER_EVENT_TYPES = ["fill", "rested", "gone"];
 function linkOpenerOf({ connect }: Endpoint, filter: Omit<FollowEventsOptions, "baseUrl">): EventSource["openLink"] {
   const { account, types = [], signal } = filter;
   if (account === undefined || types.length === 0 || !types.every((type) => ORDER_EVENT_TYPES.includes(type))) return undefined;
+  const wantsEachHeight = filter.onHeight !== undefined;
   return async (from) => {
     const node = await connect();
     const url = node.ok ? linkUrlOf(node.connection) : undefined;
     const status = node.ok && url !== undefined ? await node.rpc.status({ signal }) : undefined;
     if (url === undefined || status?.ok !== true || !isOffered(node)) return undefined;
     const loaded = await import("../links/events.ts").catch(() => undefined);
-    return signal?.aborted === true ? undefined : loaded?.openEventLink(url, from, { ...filter, account, types });
+    return signal?.aborted === true ? undefined : loaded?.openEventLink(url, from, { ...filter, account, types, wantsEachHeight });
   };
 }
 

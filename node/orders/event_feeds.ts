@@ -42,7 +42,7 @@ export function createEventFeeds(executedHeight: () => Height): EventFeeds {
       if (!isDue(link, position)) return;
       writeEvent(link, block, indices[position.sentCount] as number);
     }
-    if (indices.length > 0) writeHeight(link, position.next);
+    if (indices.length > 0 || position.wantsEachHeight) writeHeight(link, position.next);
     position.next = Height.next(position.next);
     position.sentCount = 0;
   }

@@ -29,6 +29,8 @@ export interface LinkRequest {
 export interface EventFeed {
   readonly account: AccountId;
   readonly from: Height;
+  /** Also a block without events of the account gets a height record. */
+  readonly wantsEachHeight?: boolean;
   /** Undefined: the node no longer has the events of that height. */
   readonly eventsAt: (height: Height) => OrderEvents | undefined;
 }

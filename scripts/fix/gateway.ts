@@ -12,6 +12,7 @@ import { Orders } from "./orders.ts";
 import { Session } from "./session.ts";
 import { Store } from "./store.ts";
 import { Trader } from "./trader.ts";
+import type { DayOf } from "./trading_day.ts";
 import type { Venue } from "./venue.ts";
 
 export interface GatewayOptions {
@@ -24,6 +25,7 @@ export interface GatewayOptions {
   readonly clientCompId: string;
   readonly password: string | undefined;
   readonly cancelOnDisconnect: boolean;
+  readonly dayOf: DayOf;
   readonly limits: typeof LIMITS;
   readonly log: (line: string) => void;
 }
@@ -51,6 +53,8 @@ export class Gateway {
   #trader: Trader | undefined;
   #active: { readonly connection: Connection; readonly session: Session } | undefined;
   #timer: ReturnType<typeof setInterval> | undefined;
+  /** FX12: while the client is away for its daily reset, the time at which its orders are cancelled. */
+  #cancelAtMs: number | undefined;
   #refusalLoggedMs = Number.NEGATIVE_INFINITY;
 
   /** Throws CommandFailure. */
@@ -94,6 +98,7 @@ export class Gateway {
     const { signal } = this.#ending;
     this.#stopListening();
     this.#guarded(() => this.#commit(() => this.#active?.session.logout("The gateway stops.")));
+    if (this.#cancelAtMs !== undefined) this.#guarded(() => this.#commit(() => this.#cancelOrders()));
     const endMs = performance.now() + (this.#options.cancelOnDisconnect ? STOPPING_MS : 0);
     while (this.#orders.live.size > 0 && performance.now() < endMs && !signal.aborted) await pause(20);
     this.close();
@@ -137,7 +142,7 @@ export class Gateway {
 
   /** FX10. A stranger gets no answer: any message would use up a sequence number at one of the two ends. */
   #authenticate(connection: Connection, { type, fields }: Message): void {
-    const { codec, compId, clientCompId, password, limits, log } = this.#options;
+    const { codec, compId, clientCompId, password, limits, dayOf, log } = this.#options;
     const digestOf = (text: string, encoding: "utf8" | "latin1") => createHash("sha256").update(text, encoding).digest();
     if (type !== "A") connection.close("its first message is no Logon");
     else if (fields.SenderCompID !== clientCompId || fields.TargetCompID !== compId)
@@ -147,26 +152,45 @@ export class Gateway {
     else if (this.#active !== undefined) connection.close("the session is logged on already");
     else {
       const onMessage = (message: Message, sentMs: number): void => this.#orders.receive(message, sentMs);
-      const given = { store: this.#store, codec, compId, clientCompId, backlogMax: limits.backlogMax, onMessage };
-      const session = new Session({ ...given, log: (line) => this.#logRefusal(line) });
+      const given = { store: this.#store, codec, compId, clientCompId, backlogMax: limits.backlogMax, dayOf, onMessage };
+      const session = new Session({ ...given, onLogon: (logon) => this.#noteLogon(logon), log: (line) => this.#logRefusal(line) });
       this.#strangers.delete(connection);
       this.#active = { connection, session };
       log(`Logon of ${clientCompId} from ${connection.address}`);
     }
   }
 
+  /** FX12: a client that goes on with its numbers had logged out for another reason. */
+  #noteLogon({ isReset }: { readonly isReset: boolean }): void {
+    if (isReset) this.#options.log("the sequence numbers start at 1");
+    else if (this.#cancelAtMs !== undefined) this.#cancelOrders();
+    this.#cancelAtMs = undefined;
+  }
+
+  #cancelOrders(): void {
+    this.#cancelAtMs = undefined;
+    this.#orders.cancelAll();
+  }
+
   #noteClosed(connection: Connection, reason: string): void {
     if (this.#strangers.delete(connection)) this.#logRefusal(`refused ${connection.address}: ${reason}`);
     if (this.#active?.connection !== connection) return;
     const { cancelOnDisconnect, log } = this.#options;
+    const { rolloverWaitMs } = this.#active.session;
     this.#active = undefined;
     log(`the session has ended: ${reason}`);
-    if (cancelOnDisconnect) this.#commit(() => this.#orders.cancelAll());
+    if (!cancelOnDisconnect) return;
+    if (rolloverWaitMs === undefined) this.#commit(() => this.#cancelOrders());
+    else this.#cancelAtMs = performance.now() + rolloverWaitMs;
   }
 
   #tick(): void {
     for (const [connection, acceptedMs] of this.#strangers)
       if (performance.now() - acceptedMs > this.#options.limits.logonMs) connection.close("it sent no Logon in time");
+    if (performance.now() >= (this.#cancelAtMs ?? Number.POSITIVE_INFINITY)) {
+      this.#options.log("the client has not logged on again after the reset time, so its orders are cancelled");
+      this.#commit(() => this.#cancelOrders());
+    }
     this.#store.atomically(() => this.#active?.session.tick());
     this.#flush();
   }

@@ -64,10 +64,11 @@ export function frameOf(body: string): string {
 /** A UTCTimestamp with milliseconds. */
 export const formatTime = (timeMs: number): string => new Date(timeMs).toISOString().replaceAll("-", "").replace("T", "-").slice(0, -1);
 
-/** NaN unless `text` is a UTCTimestamp. Many engines send microseconds, which FIX 4.4 does not have; they are cut off. */
+/** NaN unless `text` is a UTCTimestamp. Many engines send microseconds, which FIX 4.4 does not have; they are cut off. A leap
+ *  second counts as the second before it. */
 export function parseTime(text: string | undefined): number {
   const [, year, month, day, time, ms = "000"] = /^(\d{4})(\d\d)(\d\d)-(\d\d:\d\d:\d\d)(?:\.(\d{3})\d{0,9})?$/.exec(text ?? "") ?? [];
-  const timeMs = year === undefined ? Number.NaN : Date.parse(`${year}-${month}-${day}T${time}.${ms}Z`);
+  const timeMs = year === undefined ? Number.NaN : Date.parse(`${year}-${month}-${day}T${time?.replace("23:59:60", "23:59:59")}.${ms}Z`);
   // Date.parse takes 30 February for a day in March.
   return new Date(timeMs).getUTCDate() === Number(day) ? timeMs : Number.NaN;
 }

@@ -39,6 +39,7 @@ const GONE_TEXTS: Readonly<Record<GoneReason, string>> = {
   paused: "The guards have paused the subaccount. Its owner can end that with `sealstone resume`.",
   lossLimit: "Its fill would have passed the subaccount's loss limit. See `sealstone guard`.",
 };
+const REQUEST_TYPES = { D: "place", F: "cancel", G: "replace" } as const;
 const TOO_LATE = { reason: "tooLate", text: "The order has ended." };
 const UNKNOWN = { reason: "unknownOrder", text: "No order has this ClOrdID." };
 const DUPLICATE = { reason: "duplicate", text: "This ClOrdID was used before." };
@@ -59,14 +60,12 @@ export class Orders {
 
   /** Takes a valid application message. */
   receive({ type, fields }: Message, sentMs: number): void {
-    const known = this.#named(fields.ClOrdID);
-    if (type === "H") this.#reportStatus(known, fields);
-    else if (type !== "D" && type !== "F" && type !== "G") {
+    if (type === "D" || type === "F" || type === "G") this.#receiveRequest({ type: REQUEST_TYPES[type], fields, sentMs });
+    else if (type === "H") this.#reportStatus(this.#named(fields.ClOrdID), fields);
+    else {
       const text = "The gateway takes NewOrderSingle, OrderCancelRequest, OrderCancelReplaceRequest and OrderStatusRequest.";
       this.#store.queue({ type: "j", fields: { RefSeqNum: fields.MsgSeqNum, RefMsgType: type, BusinessRejectReason: "3", Text: text } });
-    } else if (known !== undefined && fields.PossResend === "Y") this.#reportStatus(known, fields);
-    else if (type === "D") this.#place({ type: "place", fields, sentMs }, known);
-    else this.#amend({ type: type === "F" ? "cancel" : "replace", fields, sentMs }, known);
+    }
   }
 
   /** FX2: takes all of the owner's events in one block. */
@@ -124,14 +123,37 @@ export class Orders {
     }
   }
 
-  #place(request: Request, known: Order | undefined): void {
+  #receiveRequest(request: Request): void {
     const { fields } = request;
-    if (known !== undefined) {
-      // FX3: the report has the status of the first order, so that nobody takes that one for rejected.
-      const reason = { ClOrdID: fields.ClOrdID, OrdRejReason: ORDER_REJECT_REASONS.duplicate, Text: DUPLICATE.text };
-      this.#queueReport("rejected", { ...describeOrder(known), ...reason });
-      return;
-    }
+    const holder = this.#named(fields.ClOrdID);
+    const isResend = fields.PossResend === "Y";
+    const isFree = holder !== undefined && this.#canReuse(fields, holder);
+    // FX14: with PossResend it may be the earlier day's request or a new one, so it is refused as a duplicate.
+    const known = isFree && !isResend ? undefined : holder;
+    if (known !== holder) this.#store.forgetName(fields.ClOrdID ?? "");
+    if (known !== undefined && isResend && !isFree) this.#reportStatus(known, fields);
+    else if (request.type !== "place") this.#amend(request, known);
+    else if (known === undefined) this.#place(request);
+    else this.#rejectDuplicate(fields, known);
+  }
+
+  /** FX14. */
+  #canReuse({ ClOrdID = "", TransactTime }: Fields, holder: Order): boolean {
+    const isInUse = isLive(holder) && [holder, holder.request, holder.cancelRequest].some((each) => each?.fields.ClOrdID === ClOrdID);
+    const isRepeated = TransactTime !== undefined && TransactTime === holder.fields.TransactTime;
+    return !isInUse && !isRepeated && this.#store.isReleased(ClOrdID);
+  }
+
+  /** FX3: the report has the status of the first order, so that nobody takes that one for rejected. If that one has traded, it describes
+   *  the refused request instead, so that nobody books the fills again. */
+  #rejectDuplicate(fields: Fields, first: Order): void {
+    const described = first.filledLots === 0 ? describeOrder(first) : describeOrder(undefined, fields);
+    const Text = `${DUPLICATE.text} Order ${first.id} has it, and ${isLive(first) ? "is still working" : "has ended"}.`;
+    this.#queueReport("rejected", { ...described, ClOrdID: fields.ClOrdID, OrdRejReason: ORDER_REJECT_REASONS.duplicate, Text });
+  }
+
+  #place(request: Request): void {
+    const { fields } = request;
     const order: Order = { id: this.#store.nextId(), fields, status: "pendingNew", filledLots: 0, filledValue: 0, request };
     this.live.set(order.id, order);
     this.#store.saveOrder(order);

@@ -11,10 +11,12 @@ import { readTextFile } from "../../node/config/text_file.ts";
 import { isLoopback } from "../../testnet/export/placement.ts";
 import { loadCodec } from "./codec.ts";
 import { Gateway, type GatewayOptions, LIMITS } from "./gateway.ts";
+import { readResetTime } from "./trading_day.ts";
 import { connectVenue } from "./venue.ts";
 
 export interface FixChoice extends TrustChoice, SignerChoice, JsonChoice, ListeningChoice {
   readonly data: string;
+  readonly resetTime: string;
   readonly cancelOnDisconnect?: true;
 }
 
@@ -28,10 +30,11 @@ const PASSWORD_CHARACTERS_MIN = 16;
 export async function runFix(choice: FixChoice): Promise<boolean> {
   disableDebuggerSignal();
   const listening = await readListening(choice, process.env);
+  const dayOf = readResetTime(choice.resetTime);
   const codec = await loadCodec();
   const venue = await orFail(connectVenue(clientOf(choice, await readSigner(choice))));
   const cancelOnDisconnect = choice.cancelOnDisconnect === true;
-  const gateway = new Gateway({ ...listening, venue, codec, directory: choice.data, cancelOnDisconnect, limits: LIMITS, log });
+  const gateway = new Gateway({ ...listening, venue, codec, directory: choice.data, cancelOnDisconnect, dayOf, limits: LIMITS, log });
   const { promise: stopped, resolve: stop } = Promise.withResolvers<unknown>();
   const port = await orFail(gateway.start());
   process.once("SIGINT", stop).once("SIGTERM", stop);

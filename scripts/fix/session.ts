@@ -3,7 +3,8 @@
 
 import type { Codec, Received } from "./codec.ts";
 import { type Fields, formatTime, type Message, parseTime, SESSION_REJECT_REASONS, type Violation } from "./message.ts";
-import type { SentReport, Store } from "./store.ts";
+import type { Counters, SentReport, Store } from "./store.ts";
+import type { DayOf } from "./trading_day.ts";
 
 export interface SessionOptions {
   readonly store: Store;
@@ -12,15 +13,26 @@ export interface SessionOptions {
   readonly clientCompId: string;
   /** FX8: with so many unconfirmed reports, no further application message is taken. */
   readonly backlogMax: number;
+  readonly dayOf: DayOf;
+  /** A Logon was accepted. `isReset`: the numbers have started at 1. */
+  readonly onLogon: (logon: { readonly isReset: boolean }) => void;
   /** `sentMs` is when the client first sent it, by the gateway's clock. */
   readonly onMessage: (message: Message, sentMs: number) => void;
   readonly log: (line: string) => void;
+}
+
+/** A Logon's MsgSeqNum (34) and NextExpectedMsgSeqNum (789). */
+interface LogonNumbers {
+  readonly sequence: number;
+  readonly expected: number | undefined;
 }
 
 const HEARTBEAT_SECONDS_MAX = 300;
 const CLOCK_SKEW_MS_MAX = 120_000;
 /** Of the heartbeat interval: after so much silence the client gets a TestRequest, and after twice as much the session ends. */
 const SILENCE_SHARE = 1.2;
+/** FX11: an engine notices the end of its day by a timer, so it may log out or use its old numbers this far from the reset time. */
+const ROLLOVER_MS = 10_000;
 const REPORTS_AT_ONCE = 128;
 const VALUE_CHARACTERS_MAX = 64;
 /** The fields that reports repeat. */
@@ -29,6 +41,8 @@ const ECHOED = { Account: 1, ClOrdID: 11, ExecInst: 18, OrigClOrdID: 41, Symbol:
 export class Session {
   /** Why the session has ended; undefined while it lasts. */
   endedBecause: string | undefined;
+  /** FX12: set if the client has logged out at the reset time. It has this long to log on again. */
+  rolloverWaitMs: number | undefined;
   readonly #options: SessionOptions;
   readonly #store: Store;
   #output = "";
@@ -96,21 +110,48 @@ export class Session {
 
   #logon({ fields, violation }: Received, sequence: number): void {
     const { counters } = this.#store;
-    const isReset = fields.ResetSeqNumFlag === "Y";
-    const seconds = Number(fields.HeartBtInt);
+    const { dayOf, onLogon } = this.#options;
     const error = violation?.text ?? this.#checkHeader(fields)?.text ?? logonErrorOf(fields);
-    if (error !== undefined || (!isReset && sequence < counters.nextIn)) {
-      this.logout(error ?? tooLow(counters.nextIn, sequence));
+    const sentMs = parseTime(fields.SendingTime);
+    if (error !== undefined || Number.isNaN(sentMs)) {
+      this.logout(error ?? "SendingTime (52) is missing or no UTCTimestamp.");
       return;
     }
+    const expected = fields.NextExpectedMsgSeqNum === undefined ? undefined : Number(fields.NextExpectedMsgSeqNum);
+    const isNewDay = dayOf(sentMs) > dayOf(counters.usedMs);
+    const isFlagged = fields.ResetSeqNumFlag === "Y";
+    // FX11: messages that an engine could not deliver have used up its first numbers.
+    const isReset = isFlagged || (isNewDay && 2 * sequence <= counters.nextIn && (expected ?? 1) === 1);
+    const mismatch = isReset ? undefined : mismatchOf(counters, { sequence, expected });
+    if (mismatch !== undefined) {
+      this.logout(mismatch);
+      return;
+    }
+    if (isReset && isNewDay) this.#store.releaseNames();
     if (isReset) {
       this.#store.resetSequences();
       [this.#gap, this.#resend, this.#test] = [undefined, undefined, undefined];
     }
-    this.#heartbeatMs = 1_000 * seconds;
-    this.#send("A", { EncryptMethod: "0", HeartBtInt: String(seconds), ResetSeqNumFlag: isReset ? "Y" : undefined });
-    if (sequence === counters.nextIn) counters.nextIn++;
-    else this.#requestResend(sequence);
+    counters.usedMs = sentMs;
+    this.#heartbeatMs = 1_000 * Number(fields.HeartBtInt);
+    this.#answerLogon({ sequence, expected, isFlagged });
+    onLogon({ isReset });
+  }
+
+  /** FX13: where the client has given NextExpectedMsgSeqNum, that field stands for a ResendRequest in both directions. */
+  #answerLogon({ sequence, expected, isFlagged }: LogonNumbers & { readonly isFlagged: boolean }): void {
+    const { counters } = this.#store;
+    const [own, hasGap] = [counters.nextOut, sequence > counters.nextIn];
+    if (!hasGap) counters.nextIn++;
+    this.#send("A", {
+      EncryptMethod: "0",
+      HeartBtInt: String(this.#heartbeatMs / 1_000),
+      ResetSeqNumFlag: isFlagged ? "Y" : undefined,
+      NextExpectedMsgSeqNum: expected === undefined ? undefined : String(counters.nextIn),
+    });
+    if (expected !== undefined && expected < own) this.#resend = { from: expected, to: own };
+    if (hasGap && expected === undefined) this.#requestResend(sequence);
+    else if (hasGap) this.#gap = { to: sequence, askedMs: performance.now() };
   }
 
   #sequence(message: Received, sequence: number): void {
@@ -132,6 +173,7 @@ export class Session {
       if (this.endedBecause === undefined) this.#requestResend(sequence);
     } else {
       counters.nextIn++;
+      counters.usedMs = Math.max(counters.usedMs, parseTime(fields.SendingTime) - ROLLOVER_MS || 0);
       const wrong = violation ?? checkValues(message);
       if (wrong === undefined) this.#dispatch(message);
       else this.#reject(message, wrong);
@@ -144,7 +186,7 @@ export class Session {
     else if (type === "1") this.#send("0", { TestReqID: fields.TestReqID });
     else if (type === "2") this.#startResend(message);
     else if (type === "4") this.#skipTo(message);
-    else if (type === "5") this.logout("The client logged out.");
+    else if (type === "5") this.#answerLogout(parseTime(fields.SendingTime));
     else if (type === "A") this.logout("The session is logged on already.");
     // A reject is never answered, or two engines could reject each other's rejects for ever.
     else if (type === "3" || type === "j") this.#options.log(`the client rejected message ${fields.RefSeqNum}: ${fields.Text}`);
@@ -154,6 +196,13 @@ export class Session {
       const delayMs = fields.PossDupFlag === "Y" ? parseTime(fields.SendingTime) - parseTime(fields.OrigSendingTime) : 0;
       this.#options.onMessage(message, Date.now() - delayMs);
     }
+  }
+
+  #answerLogout(sentMs: number): void {
+    const { dayOf } = this.#options;
+    const isRollover = !Number.isNaN(sentMs) && dayOf(sentMs - ROLLOVER_MS) < dayOf(sentMs + ROLLOVER_MS);
+    if (isRollover) this.rolloverWaitMs = 2 * SILENCE_SHARE * this.#heartbeatMs;
+    this.logout(isRollover ? "The client logged out at the reset time." : "The client logged out.");
   }
 
   #confirm({ TestReqID }: Fields): void {
@@ -235,7 +284,13 @@ export class Session {
 
 const tooLow = (expected: number, received: number): string => `MsgSeqNum too low, expecting ${expected} but received ${received}`;
 
-function logonErrorOf({ HeartBtInt, EncryptMethod, ResetSeqNumFlag, MsgSeqNum }: Fields): string | undefined {
+function mismatchOf({ nextIn, nextOut }: Counters, { sequence, expected = 1 }: LogonNumbers): string | undefined {
+  if (sequence < nextIn) return tooLow(nextIn, sequence);
+  return expected > nextOut ? `NextExpectedMsgSeqNum (789) too high, expecting at most ${nextOut} but received ${expected}` : undefined;
+}
+
+function logonErrorOf({ HeartBtInt, EncryptMethod, ResetSeqNumFlag, MsgSeqNum, NextExpectedMsgSeqNum }: Fields): string | undefined {
+  if (Number(MsgSeqNum) < 1 || Number(NextExpectedMsgSeqNum) < 1) return "Sequence numbers begin at 1.";
   const seconds = Number(HeartBtInt);
   if (seconds < 1 || seconds > HEARTBEAT_SECONDS_MAX) return `HeartBtInt (108) must be from 1 to ${HEARTBEAT_SECONDS_MAX}.`;
   if (EncryptMethod !== "0") return "EncryptMethod (98) must be 0.";

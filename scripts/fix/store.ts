@@ -18,6 +18,10 @@ export interface Counters {
   /** The last block whose events are reported. */
   height: number;
   lastId: number;
+  /** FX11: the client still used these sequence numbers at this time of its own clock. */
+  usedMs: number;
+  /** FX14: the ClOrdIDs below this position are those of earlier trading days. */
+  firstNameOfDay: number;
 }
 
 export interface SentReport extends Message {
@@ -66,7 +70,10 @@ export class Store {
     }
     // X15: other programs number the subaccount's orders by the time in ms. A random start keeps clear of them and of other gateways.
     const first = { nextIn: 1, nextOut: 1, confirmedBelow: 1, height: 0, lastId: 2 ** 51 + randomInt(2 ** 47) };
-    this.counters = JSON.parse(this.#setting("counters", JSON.stringify(first))) as Counters;
+    // A file of release 0.3.0 lacks these two. Its last report is the latest time that it knows.
+    const [last] = this.#all<{ sentMs: number }>("SELECT sentMs FROM reports WHERE sequence IS NOT NULL ORDER BY sequence DESC LIMIT 1");
+    const ofDay = { usedMs: last?.sentMs ?? 0, firstNameOfDay: 1 };
+    this.counters = { ...ofDay, ...(JSON.parse(this.#setting("counters", JSON.stringify(first))) as typeof first) };
     this.#countBacklog();
   }
 
@@ -101,8 +108,21 @@ export class Store {
   }
 
   name(clOrdId: string, { id }: Order): void {
-    this.#run("INSERT OR IGNORE INTO names (name, orderId) VALUES (?, ?)", clOrdId, id);
+    this.#run("INSERT OR IGNORE INTO names VALUES (?, ?, ?)", this.#nextNamePosition(), clOrdId, id);
     this.#run("DELETE FROM names WHERE position <= (SELECT max(position) FROM names) - ?", this.#keptMax);
+  }
+
+  /** FX14: a new trading day begins. The names stay for status requests, until they are used again. */
+  releaseNames(): void {
+    this.counters.firstNameOfDay = this.#nextNamePosition();
+  }
+
+  isReleased(clOrdId: string): boolean {
+    return this.#all("SELECT 1 FROM names WHERE name = ? AND position < ?", clOrdId, this.counters.firstNameOfDay).length > 0;
+  }
+
+  forgetName(clOrdId: string): void {
+    this.#run("DELETE FROM names WHERE name = ?", clOrdId);
   }
 
   /** A report gets its MsgSeqNum only when it is sent, so a reset of the numbers does not lose it. */
@@ -145,6 +165,12 @@ export class Store {
   /** Drops a transaction that has not ended. */
   close(): void {
     this.#database.close();
+  }
+
+  /** SQLite by itself would use the position of a forgotten name again. */
+  #nextNamePosition(): number {
+    const [row] = this.#all<{ last: number | null }>("SELECT max(position) AS last FROM names");
+    return Math.max((row?.last ?? 0) + 1, this.counters.firstNameOfDay);
   }
 
   #countBacklog(): void {

@@ -59,21 +59,22 @@ export class Trader {
   /** FX2: reads on from the last stored block. It ends only by throwing, or when the gateway stops. */
   async follow(): Promise<void> {
     const { venue, store, orders, commit, signal } = this.#options;
-    const types = ["block", "fill", "rested", "gone"] as const;
+    const types = ["fill", "rested", "gone"] as const;
     let events: MarketChange[] = [];
-    for await (const event of venue.watch({ from: this.#height + 1, account: venue.owner, types, signal })) {
-      if (event.type === "fill" || event.type === "rested" || event.type === "gone") events.push(event);
-      if (event.type !== "block") continue;
-      if ((events.length > 0 && orders.live.size > 0) || event.height >= store.counters.height + UNSAVED_BLOCKS_MAX)
+    const onHeight = (height: number): void => {
+      if (signal.aborted) return;
+      if ((events.length > 0 && orders.live.size > 0) || height >= store.counters.height + UNSAVED_BLOCKS_MAX)
         commit(() => {
           orders.applyBlock(events);
-          store.counters.height = event.height;
+          store.counters.height = height;
         });
       events = [];
-      this.#height = event.height;
+      this.#height = height;
       this.#nextBlock.resolve();
       this.#nextBlock = Promise.withResolvers();
-    }
+    };
+    for await (const event of venue.watch({ from: this.#height + 1, account: venue.owner, types, onHeight, signal }))
+      if (event.type === "fill" || event.type === "rested" || event.type === "gone") events.push(event);
   }
 
   /** Starts all that is due. Call it after each change. */

@@ -18,7 +18,12 @@ export function addFix(program: Command, ending: Ending): void {
     .option("--password-file <file>", "holds the Password (554) that a Logon must have; default: SEALSTONE_FIX_PASSWORD")
     .option("--comp-id <id>", "the gateway's CompID, which is the client's TargetCompID", "SEALSTONE")
     .option("--client-comp-id <id>", "the client's SenderCompID", "CLIENT")
-    .option("--cancel-on-disconnect", "cancel the session's orders whenever it ends")
+    .option("--cancel-on-disconnect", "cancel the session's orders whenever it ends, except for its daily reset")
+    .option(
+      "--reset-time <time>",
+      'when the client may start a new trading day: a time in UTC, "17:00 America/New_York", or never',
+      "00:00",
+    )
     .action(async (choice: FixChoice) => {
       // Every command loads this file, and only this one needs the gateway.
       const { runFix } = await import("../fix/run.ts");

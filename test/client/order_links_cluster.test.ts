@@ -132,6 +132,18 @@ t.test("OL8, OL12: across a killed node, each order runs once, and the maker get
   );
   t.strictSame(fills, await fillsOf(clientOf(5, { url: urls[2], orderLinks: false })), "as the event stream gives them");
   t.strictSame(fills, await fillsOf(clientOf(5, { url: urls[3] })), "and a link from a node's history");
+  for (const orderLinks of [true, false]) {
+    const [client, seen] = [clientOf(5, { url: urls[2], orderLinks }), []];
+    // It begins with the block of the maker's order, which has no fill.
+    const watched = { ...filter, from: receipt.height, onHeight: (height: number) => void seen.push(height) };
+    for await (const event of client.watch(watched)) {
+      seen.push(event.type === "fill" ? -event.height : 0);
+      if (event.height === fills.at(-1).height) break;
+    }
+    const heights = Array.from({ length: fills.at(-1).height - receipt.height }, (_, at) => receipt.height + at);
+    const expected = heights.flatMap((height) => [...fills.filter((fill) => fill.height === height).map(() => -height), height]);
+    t.strictSame(seen.slice(0, -1), expected, `onHeight follows the events of every block; links: ${orderLinks}`);
+  }
   // In this order, a link that closes between the two requests is counted.
   const open = await metric(urls[3], "order_links");
   const ended = await metric(urls[3], 'order_link_ends_total{reason="client"}');

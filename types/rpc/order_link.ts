@@ -20,6 +20,7 @@ export const orderLinkRoute = defineRoute({
     }),
     acks: parameter(t.integer(0, 1).describe("1: reports each transaction that is accepted"), { default: 0 }),
     prices: parameter(t.integer(0, 1).describe("1: sends the height twice a second, and the fees when they change"), { default: 0 }),
+    heights: parameter(t.integer(0, 1).describe("1: with an account, reports the height of every block"), { default: 0 }),
   },
   advice: "for example ?account=ID&from=7; leave out both for results alone",
   contentType: "application/octet-stream",

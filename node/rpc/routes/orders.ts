@@ -22,7 +22,7 @@ const NO_ACCOUNT = badRequest("from needs an account", "name the account whose e
 export function serveOrders(core: NodeCore, modules: readonly HostedModule[], connectionsMax: number): ServedRoute {
   const fees = modules.find(({ node }) => node.feeQuote !== undefined);
   const feeQuote = () => fees?.node.feeQuote?.(viewOf(fees, core));
-  return serve(orderLinkRoute, async ({ account, from, acks, prices }, context, next) => {
+  return serve(orderLinkRoute, async ({ account, from, acks, prices, heights }, context, next) => {
     const links = core.orderLinks;
     if (links === undefined) return failureResponse(NO_LEDGER);
     if (account === undefined && from !== undefined) return failureResponse(NO_ACCOUNT);
@@ -33,7 +33,12 @@ export function serveOrders(core: NodeCore, modules: readonly HostedModule[], co
     // Only a request that the server did not take for an upgrade has a response object.
     const isPlain = (context.env as Partial<HttpBindings> | undefined)?.outgoing !== undefined;
     if (isPlain || context.req.header("upgrade")?.toLowerCase() !== "websocket") return failureResponse(NO_UPGRADE);
-    const request = { connection: connectionOf(context), wantsAcks: acks === 1, feed, feeQuote: prices === 1 ? feeQuote : undefined };
+    const request = {
+      connection: connectionOf(context),
+      wantsAcks: acks === 1,
+      feed: feed && { ...feed, wantsEachHeight: heights === 1 },
+      feeQuote: prices === 1 ? feeQuote : undefined,
+    };
     return (await upgradeWebSocket(() => ({ onOpen: (_, { raw }) => links.add(raw as WebSocket, request) }))(context, next)) as Response;
   });
 }

@@ -86,11 +86,14 @@ export class LedgerVenue {
     return receipt;
   }
 
-  async *watch({ from, signal }) {
+  async *watch({ from, onHeight, signal }) {
     for (let at = 0; ; at++) {
       await until(() => this.#events[at] ?? signal.aborted);
       if (signal.aborted) return;
-      if (this.#events[at].height >= from) yield this.#events[at];
+      const event = this.#events[at];
+      if (event.height < from) continue;
+      if (event.type === "block") onHeight(event.height);
+      else yield event;
     }
   }
 

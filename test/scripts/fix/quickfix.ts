@@ -13,17 +13,19 @@ import { until } from "./ledger_venue.ts";
 export const hasQuickFix = (): boolean =>
   spawnSync("g++", ["-E", "-x", "c++", "-include", "quickfix/FixValues.h", "-"], { stdio: "ignore" }).status === 0;
 
-export async function buildInitiator(folder: string): Promise<void> {
-  const source = join(import.meta.dirname, "initiator.cpp");
-  await promisify(execFile)("g++", ["-std=c++14", "-w", source, "-o", join(folder, "initiator"), "-lquickfix", "-pthread"]);
+/** Returns the program's path. */
+export async function buildInitiator(folder: string): Promise<string> {
+  const [source, program] = [join(import.meta.dirname, "initiator.cpp"), join(folder, "initiator")];
+  await promisify(execFile)("g++", ["-std=c++14", "-w", source, "-o", program, "-lquickfix", "-pthread"]);
+  return program;
 }
 
 /** `settings` is the text of a QuickFIX configuration. Its relative paths are in `folder`. */
-export function startInitiator({ folder, settings, password }) {
+export function startInitiator({ program, folder, settings, password, aheadMs = 0 }) {
   // Debian leaves the dictionaries out, and jspurefix has QuickFIX's.
   const dictionary = join(dirname(findLibrary()), "../data/FIX44.xml");
   writeFileSync(join(folder, "client.cfg"), settings.replace("FIX44.xml", dictionary));
-  const child = spawn(join(folder, "initiator"), ["client.cfg", password], { cwd: folder, stdio: ["pipe", "pipe", "inherit"] });
+  const child = spawn(program, ["client.cfg", password, String(aheadMs)], { cwd: folder, stdio: ["pipe", "pipe", "inherit"] });
   const all = [];
   const taken = new Set();
   const lines = createInterface({ input: child.stdout }).on("line", (line) => {
@@ -35,6 +37,7 @@ export function startInitiator({ folder, settings, password }) {
     /** Messages by tag. */
     all,
     send: (line: string) => child.stdin.write(line.startsWith("35=H") ? `${line}\n` : `${line}|60=${formatTime(Date.now())}\n`),
+    setClock: (ms: number) => child.stdin.write(`clock ${ms}\n`),
     /** Waits for the first received message with these fields that no earlier call has returned. */
     async take(fields) {
       const fits = (each) =>

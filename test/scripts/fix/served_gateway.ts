@@ -4,6 +4,7 @@ import { once } from "node:events";
 import { connect } from "node:net";
 import { Gateway, LIMITS } from "../../../scripts/fix/gateway.ts";
 import { formatTime, frameOf, nextFrame, SOH } from "../../../scripts/fix/message.ts";
+import { readResetTime } from "../../../scripts/fix/trading_day.ts";
 import { LedgerVenue, until } from "./ledger_venue.ts";
 
 const NAMED_CODEC = {
@@ -22,7 +23,9 @@ export const LIMIT = { Symbol: "ETH/USD", Side: "1", OrdType: "2", TimeInForce: 
 /** `restart` is a crash: the gateway writes nothing more. */
 export async function serveGateway(t, { venue = new LedgerVenue(), limits = {}, ...options } = {}) {
   const lines = [];
-  const session = { compId: "SEALSTONE", clientCompId: "CLIENT", codec: NAMED_CODEC, cancelOnDisconnect: false };
+  // Half a day away, so that no test meets it by chance.
+  const dayOf = readResetTime(new Date(Date.now() + 43_200_000).toISOString().slice(11, 16));
+  const session = { dayOf, compId: "SEALSTONE", clientCompId: "CLIENT", codec: NAMED_CODEC, cancelOnDisconnect: false };
   const all = { ...session, venue, directory: t.testdir(), host: "127.0.0.1", port: 0, limits: { ...LIMITS, ...limits }, ...options };
   const served = {
     venue,
