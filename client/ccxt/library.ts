@@ -27,7 +27,6 @@ export interface Exchange {
   priceToPrecision(symbol: string, price: number | string): string;
   parseNumber(decimal: string | undefined): number | undefined;
   iso8601(timeMs: number | undefined): string | undefined;
-  filterBySinceLimit(list: readonly Structure[], since: number | undefined, limit: number | undefined): Structure[];
   safeMarketStructure(market: Structure): Structure;
   safeCurrencyStructure(currency: Structure): Structure;
   safeTicker(ticker: Structure, market: UnifiedMarket): Structure;

@@ -102,9 +102,13 @@ export async function fetchTicker(connection: Connection, symbol: string): Promi
   const contract = contracts.find((each) => each.market === market.market);
   const mark = contract && contractViewOf(market, contract).mark;
   const { high, low, bid, ask, open, last, change, volume: baseVolume } = info;
+  const quoteVolume = ticker.value === undefined ? undefined : formatGrains(market.quote, ticker.value * BigInt(market.tickValue));
   const unified = exchange.market(symbol);
   const prices = { high, low, bid, ask, open, last, close: last, change, markPrice: mark, indexPrice: mark };
-  return exchange.safeTicker({ symbol: unified.symbol, ...timeOf(exchange, info.timeMs), ...prices, baseVolume, info }, unified);
+  return exchange.safeTicker(
+    { symbol: unified.symbol, ...timeOf(exchange, info.timeMs), ...prices, baseVolume, quoteVolume, info },
+    unified,
+  );
 }
 
 export async function fetchTickers(connection: Connection, symbols?: readonly string[]): Promise<Structure> {

@@ -10,11 +10,12 @@ import type { Fill, OrderStatus, SubaccountAnswer } from "../market_answers.ts";
 import { orUndefined } from "../markets/context.ts";
 import { orThrow, show } from "../modules/errors.ts";
 import type { Failure } from "../modules/failures.ts";
-import { type Connection, countOf } from "./connection.ts";
+import type { Connection } from "./connection.ts";
 import { Refusal } from "./errors.ts";
 import { type Params, type Structure, timeOf } from "./library.ts";
 import type { OrderName, Terms } from "./order_memory.ts";
 import { clientOrderIdIn, idsNamedBy, idTextOf, TIME_IN_FORCE } from "./order_request.ts";
+import { pageOfStructures } from "./pages.ts";
 
 export interface Found {
   readonly terms: Terms;
@@ -46,8 +47,7 @@ export async function fetchOpenOrders(connection: Connection, symbol?: string, s
     (await connection.accounts(market, params)).map((each) => listOpen(connection, each, { market, params })),
   );
   const orders = await Promise.all(lists.flat().map((found) => orderOf(connection, found)));
-  orders.sort((a, b) => Number(a.timestamp ?? 0) - Number(b.timestamp ?? 0));
-  return connection.exchange.filterBySinceLimit(orders, countOf(since, "since"), countOf(limit, "limit"));
+  return pageOfStructures(orders, since, limit);
 }
 
 /** Throws OrderNotFound. */
@@ -143,7 +143,8 @@ async function findFired(connection: Connection, terms: Terms, fired: Readonly<R
   const held = await connection.markets.subaccount(account);
   // X71: it waits for an auction.
   if (held?.orders.some(({ id }) => id === fired.id)) return { terms, state: "open", why: "fired" };
-  if (!(await awaitIndex(connection, account, Math.max(fired.height, held?.height ?? 0)))) throw notIndexed(terms);
+  const position = await positionOf(connection, terms);
+  if (!(await awaitIndex(connection, account, Math.max(fired.height, held?.height ?? 0, position.height)))) throw notIndexed(terms);
   const { fills, isComplete } = await readFills(connection, account, (page) => (page.at(-1)?.height ?? 0) < fired.height);
   if (!isComplete) throw new Refusal("ExchangeError", `${idTextOf(terms)} has fired, more than ${fills.length} trades ago.`);
   const own = fills.map((fill) => ({ ...fill, ...(side === "buy" ? fill.buyer : fill.seller) })).filter(({ id }) => id === fired.id);
@@ -151,7 +152,40 @@ async function findFired(connection: Connection, terms: Terms, fired: Readonly<R
   const [filledSize, openSize] = [sumOf((fill) => fill.size), own[0]?.left ?? size];
   const averagePrice = filledSize === 0 ? undefined : sumOf((fill) => fill.size * fill.price) / filledSize;
   const outcome = { filledSize, openSize, averagePrice, fees: sumOf(({ fee }) => fee), placedMs: undefined, timeMs: own[0]?.timeMs };
-  return openSize === 0 ? { terms, state: "closed", outcome } : { terms, state: "canceled", why: "unfilled", outcome };
+  if (openSize === 0) return { terms, state: "closed", outcome };
+  // X70: the chain cuts a reduce-only order when it accepts it, but the order of a trigger only as it trades.
+  const [last] = own;
+  if (terms.isReduceOnly && last !== undefined && (await lotsAfter(connection, account, { last, fills, position })) === 0)
+    return { terms, state: "closed", outcome: { ...outcome, openSize: 0 } };
+  return { terms, state: "canceled", why: "unfilled", outcome };
+}
+
+/** In lots, negative if short. */
+async function positionOf({ margin }: Connection, { account, market }: Terms): Promise<Record<"lots" | "height", number>> {
+  const answer = await margin.module.health({ owner: account.owner, subaccount: account.number });
+  const { value, height } = orThrow(answer, { what: "The margin account could not be read" });
+  return { lots: value?.positions.find((each) => each.market === market)?.size ?? 0, height };
+}
+
+/** The position right after the trade `last`: the present one, less all later trades, takeovers and deleveraging. */
+async function lotsAfter(
+  { margin }: Connection,
+  account: SubaccountId,
+  { last, fills, position }: { readonly last: Fill; readonly fills: readonly Fill[]; readonly position: Record<"lots" | "height", number> },
+): Promise<number> {
+  let { lots } = position;
+  const isOwn = ({ owner, subaccount }: Fill["buyer"]): number => Number(owner === account.owner && subaccount === account.number);
+  for (const { height, index, market, size, buyer, seller } of fills) {
+    const isLater = height > last.height || (height === last.height && index > last.index);
+    if (isLater && height <= position.height && market === last.market) lots -= size * (isOwn(buyer) - isOwn(seller));
+  }
+  const undo = ({ market, side, size }: Pick<Terms, "market" | "side"> & { readonly size: number }, height: number): boolean => {
+    if (height > last.height && height <= position.height && market === last.market) lots -= side === "buy" ? size : -size;
+    return height <= last.height;
+  };
+  await findEvent(margin.module.events.positionClosed, account, undo);
+  await findEvent(margin.module.events.positionTaken, account, undo);
+  return lots;
 }
 
 /** CL23: OrderNotFound would say that the order never was. */
@@ -159,13 +193,17 @@ const notIndexed = (name: OrderName): Refusal =>
   new Refusal("ExchangeNotAvailable", `order ${idTextOf(name)} has ended, but the node does not say how. Try again.`);
 
 /** The owner's trades, the newest first, until `isEnough` accepts a page. It is incomplete if that takes over 10,000. */
-export async function readFills({ client }: Connection, { owner }: SubaccountId, isEnough: (page: readonly Fill[]) => boolean) {
+export async function readFills(
+  { client }: Connection,
+  { owner }: SubaccountId,
+  isEnough: (page: readonly Fill[]) => boolean | Promise<boolean>,
+) {
   const fills: Fill[] = [];
   let before: string | undefined;
   for (let count = 0; count < FILL_PAGES_MAX; count++) {
     const page = await client.read((rpc) => rpc.fills({ account: owner, before, count: TRADES_PAGE_MAX }));
     fills.push(...page.fills);
-    if (isEnough(page.fills) || page.next === undefined) return { fills, isComplete: true };
+    if ((await isEnough(page.fills)) || page.next === undefined) return { fills, isComplete: true };
     before = page.next;
   }
   return { fills, isComplete: false };
@@ -178,16 +216,16 @@ type EventsOf<Event> = (filter: {
 }) => Promise<Failure | { readonly ok: true; readonly value: { readonly events: readonly Event[]; readonly next: string | undefined } }>;
 
 /** The newest of the subaccount's events that fits, among the owner's latest 2,000. */
-export async function findEvent<Event extends { readonly fields: { readonly subaccount: number } }>(
+export async function findEvent<Event extends { readonly height: number; readonly fields: { readonly subaccount: number } }>(
   read: EventsOf<Event>,
   { owner, number }: SubaccountId,
-  fits: (fields: Event["fields"]) => boolean,
+  fits: (fields: Event["fields"], height: number) => boolean,
 ): Promise<Event | undefined> {
   let before: string | undefined;
   for (let page = 0; page < EVENT_PAGES_MAX; page++) {
     const answer = await read({ where: { owner }, before, count: PAGE_COUNT_MAX });
     const { events, next } = orThrow(answer, { what: "The triggers could not be read" }).value;
-    const found = events.find(({ fields }) => fields.subaccount === number && fits(fields));
+    const found = events.find(({ fields, height }) => fields.subaccount === number && fits(fields, height));
     if (found !== undefined || next === undefined) return found;
     before = next;
   }

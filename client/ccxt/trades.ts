@@ -8,6 +8,7 @@ import { Refusal } from "./errors.ts";
 import { type Params, type Structure, timeOf } from "./library.ts";
 import { idTextOf } from "./order_request.ts";
 import { FIRED_ID_FIRST, findEvent, readFills } from "./order_status.ts";
+import { pageOf, pageOfStructures } from "./pages.ts";
 
 interface OwnFill {
   readonly fill: Fill;
@@ -23,26 +24,29 @@ export async function fetchTrades(connection: Connection, symbol: string, since?
   const fills = await connection.client.read((rpc) => rpc.latestFills(market));
   const ofTaker = ({ taker }: Fill) => (taker === "both" ? { side: "buy" } : { side: taker, takerOrMaker: "taker" });
   const trades = await Promise.all(fills.map((fill) => tradeOf(connection, fill, ofTaker(fill))));
-  return connection.exchange.filterBySinceLimit(trades, countOf(since, "since"), countOf(limit, "limit"));
+  return pageOfStructures(trades, since, limit);
 }
 
-/** The first `limit` trades from `since` on, or else the last ones. */
+/** The first `limit` trades from `since` on, or else the last ones (CL30). */
 export async function fetchMyTrades(connection: Connection, symbol?: string, since?: number, limit?: number, params: Params = {}) {
-  const [sinceMs, untilMs = Number.POSITIVE_INFINITY] = [countOf(since, "since"), countOf(params.until, "until")];
+  const [sinceMs, untilMs] = [countOf(since, "since"), countOf(params.until, "until")];
   const count = countOf(limit, "limit") ?? (sinceMs === undefined ? OWN_TRADES : Number.POSITIVE_INFINITY);
   const market = await connection.filter(symbol);
   const accounts = await connection.accounts(market, params);
   const isWanted = ({ market: number, timeMs }: Fill): boolean =>
-    number === (market?.market ?? number) && timeMs >= (sinceMs ?? 0) && timeMs <= untilMs;
+    number === (market?.market ?? number) && timeMs >= (sinceMs ?? 0) && timeMs <= (untilMs ?? timeMs);
   const own: OwnFill[] = [];
-  const { fills, isComplete } = await readFills(connection, accounts[0] as SubaccountId, (page) => {
-    own.push(...page.filter(isWanted).flatMap((fill) => sidesOf(fill, accounts)));
-    return sinceMs === undefined ? own.length >= count : (page.at(-1)?.timeMs ?? 0) < sinceMs;
+  const { fills, isComplete } = await readFills(connection, accounts[0] as SubaccountId, async (page) => {
+    // Trades in options must not count, or a page of them would come back empty and end the bot's loop.
+    for (const fill of page.filter(isWanted)) if (await connection.isOffered(fill.market)) own.push(...sidesOf(fill, accounts));
+    if (sinceMs === undefined && untilMs === undefined) return own.length >= count;
+    return (page.at(-1)?.timeMs ?? 0) < (sinceMs ?? own[count - 1]?.fill.timeMs ?? 0);
   });
-  if (!isComplete && sinceMs !== undefined) throw new Refusal("BadRequest", `reads back ${fills.length} trades. Give a later \`since\`.`);
-  own.reverse();
-  const chosen = sinceMs === undefined ? own.slice(-count) : own.slice(0, count);
-  return (await Promise.all(chosen.map((each) => ownTradeOf(connection, each)))).flat();
+  const chosen = pageOf(own.toReversed(), ({ fill }) => fill.timeMs, { sinceMs, untilMs, count });
+  // An empty page would say that there are no earlier trades.
+  if (!isComplete && (sinceMs !== undefined || (untilMs !== undefined && chosen.length === 0)))
+    throw new Refusal("BadRequest", `reads back ${fills.length} trades. Give a later \`${sinceMs === undefined ? "until" : "since"}\`.`);
+  return Promise.all(chosen.map((each) => ownTradeOf(connection, each)));
 }
 
 function sidesOf(fill: Fill, accounts: readonly SubaccountId[]): OwnFill[] {
@@ -52,8 +56,7 @@ function sidesOf(fill: Fill, accounts: readonly SubaccountId[]): OwnFill[] {
   });
 }
 
-async function ownTradeOf(connection: Connection, { fill, side, account }: OwnFill): Promise<Structure[]> {
-  if (!(await connection.isOffered(fill.market))) return [];
+async function ownTradeOf(connection: Connection, { fill, side, account }: OwnFill): Promise<Structure> {
   const market = await connection.marketAt(fill.market);
   const { id, fee } = side === "buy" ? fill.buyer : fill.seller;
   const { triggerEnded } = connection.margin.module.events;
@@ -67,7 +70,7 @@ async function ownTradeOf(connection: Connection, { fill, side, account }: OwnFi
     takerOrMaker: fill.taker === side || fill.taker === "both" ? "taker" : "maker",
     fee: { currency: market.quote.symbol, cost: formatGrains(market.quote, fee) },
   };
-  return [await tradeOf(connection, fill, fields)];
+  return tradeOf(connection, fill, fields);
 }
 
 async function tradeOf(connection: Connection, fill: Fill, fields: Structure): Promise<Structure> {

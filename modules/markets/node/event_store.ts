@@ -32,10 +32,12 @@ export interface BlockTrades {
   readonly close: number;
   /** In lots. */
   readonly size: number;
+  /** The sum of ticks times lots, which is rounded beyond 2^53. */
+  readonly value: number;
   readonly trades: number;
 }
 
-export interface Candle extends BlockTrades {
+export interface Candle extends Omit<BlockTrades, "value"> {
   readonly startMs: TimestampMs;
 }
 
@@ -75,12 +77,18 @@ const SCHEMA = `${SETTINGS};
 const PLACES = `CREATE TABLE IF NOT EXISTS places (
     last INTEGER PRIMARY KEY, first INTEGER NOT NULL, height INTEGER NOT NULL, time_ms INTEGER NOT NULL)`;
 
+/** X62: the values of the candles of minutes and hours. Release 0.3.0 could not write to `candles` if that had a further column. */
+const VALUES = `CREATE TABLE IF NOT EXISTS candle_values (
+    market INTEGER NOT NULL, span INTEGER NOT NULL, start INTEGER NOT NULL, value REAL NOT NULL, trades INTEGER NOT NULL,
+    PRIMARY KEY (market, span, start)) WITHOUT ROWID`;
+
 export class MarketEvents extends ChainDatabase {
   readonly #statements: ReturnType<typeof prepareStatements>;
 
   private constructor(database: DatabaseSync) {
     super(database);
     database.exec(PLACES);
+    database.exec(VALUES);
     this.#statements = prepareStatements(database);
   }
 
@@ -95,14 +103,15 @@ export class MarketEvents extends ChainDatabase {
   }
 
   #insert({ height, timeMs, events, eventsRoot, receiptsRoot, names, trades }: WrittenBlock): void {
-    const { insertBlock, insertSlot, addTrades } = this.#statements;
+    const { insertBlock, insertSlot, addTrades, addValue } = this.#statements;
     insertBlock.run(height, timeMs, eventsRoot, receiptsRoot, events);
     const places = placesIn(events);
     if (places !== undefined) this.#statements.insertPlaces.run(places.last, places.first, height, timeMs);
     for (const { slot, owner, number } of names) insertSlot.run(slot, height, owner, number);
-    for (const { market, open, high, low, close, size, trades: count } of trades) {
+    for (const { market, open, high, low, close, size, value, trades: count } of trades) {
       for (const span of Object.values(CANDLE_SPANS_MS))
         addTrades.run(market, span, timeMs - (timeMs % span), open, high, low, close, size, count);
+      for (const span of [CANDLE_SPANS_MS["1m"], CANDLE_SPANS_MS["1h"]]) addValue.run(market, span, timeMs - (timeMs % span), value, count);
     }
   }
 
@@ -157,6 +166,12 @@ export class MarketEvents extends ChainDatabase {
     }));
   }
 
+  /** The value of the candles that start from `fromMs` and before `beforeMs`, and the number of trades that it covers. */
+  valueIn(query: { readonly market: number; readonly span: "1m" | "1h"; readonly fromMs: number; readonly beforeMs: number }) {
+    const row = this.#statements.sumValues.get(query.market, CANDLE_SPANS_MS[query.span], query.fromMs, query.beforeMs);
+    return { value: Number(row?.value), trades: Number(row?.trades) };
+  }
+
   /** Deletes a few heights. Returns false when nothing below `below` is left. Candles of a minute or more and the Merkle nodes stay. */
   forgetSome(below: Height): boolean {
     if (below <= this.first) return false;
@@ -185,6 +200,11 @@ function prepareStatements(database: DatabaseSync) {
     addTrades: prepare(`INSERT INTO candles VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?) ON CONFLICT DO UPDATE SET
       high = max(high, excluded.high), low = min(low, excluded.low), close = excluded.close, size = size + excluded.size,
       trades = trades + excluded.trades`),
+    addValue: prepare(`INSERT INTO candle_values VALUES (?, ?, ?, ?, ?) ON CONFLICT DO UPDATE SET
+      value = value + excluded.value, trades = trades + excluded.trades`),
+    sumValues: prepare(
+      "SELECT total(value) AS value, total(trades) AS trades FROM candle_values WHERE market = ? AND span = ? AND start >= ? AND start < ?",
+    ),
     findBlock: prepare("SELECT time_ms, events_root, receipts_root, events FROM blocks WHERE height = ?"),
     findRoots: prepare("SELECT events_root, receipts_root FROM blocks WHERE height = ?"),
     findNode: prepare("SELECT root FROM nodes WHERE level = ? AND position = ?"),

@@ -149,6 +149,7 @@ function tradesIn(events: Uint8Array): readonly BlockTrades[] {
     const high = prices.reduce((most, price) => Math.max(most, price));
     const low = prices.reduce((least, price) => Math.min(least, price));
     const size = own.reduce((sum, each) => sum + each.size, 0);
-    return { market, open: prices[0] as number, high, low, close: prices.at(-1) as number, size, trades: own.length };
+    const value = own.reduce((sum, each) => sum + each.size * each.price, 0);
+    return { market, open: prices[0] as number, high, low, close: prices.at(-1) as number, size, value, trades: own.length };
   });
 }

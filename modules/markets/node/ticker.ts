@@ -1,4 +1,4 @@
-/** X62: the trades of a market's last 24 hours, computed from stored candles. It reads at most 85 rows and keeps nothing in memory. */
+/** X62: the trades of a market's last 24 hours, computed from stored candles. It reads at most 170 rows and keeps nothing in memory. */
 
 import { CANDLE_SPANS_MS, type Candle, type MarketEvents } from "./event_store.ts";
 
@@ -6,13 +6,15 @@ import { CANDLE_SPANS_MS, type Candle, type MarketEvents } from "./event_store.t
 export interface DayOfTrades extends Readonly<Record<"last" | "open" | "high" | "low" | "change", number | null>> {
   readonly fromMs: number;
   readonly volume: number;
+  /** The sum of ticks times lots. Undefined if release 0.3.0 has recorded some of the trades. */
+  readonly value: bigint | undefined;
   readonly trades: number;
 }
 
 const { "1m": MINUTE_MS, "1h": HOUR_MS, "1d": DAY_MS } = CANDLE_SPANS_MS;
 
 export function dayOfTrades(
-  events: Pick<MarketEvents, "candles">,
+  events: Pick<MarketEvents, "candles" | "valueIn">,
   { market, timeMs }: Readonly<Record<"market" | "timeMs", number>>,
 ): DayOfTrades {
   const fromMs = Math.max(0, Math.ceil((timeMs - DAY_MS) / MINUTE_MS) * MINUTE_MS);
@@ -22,8 +24,12 @@ export function dayOfTrades(
   const candles = [...minutes.filter(({ startMs }) => startMs >= fromMs), ...hours.filter(({ startMs }) => startMs >= hoursFromMs)];
   const last = hours.at(-1)?.close ?? null;
   const [first] = candles;
-  if (first === undefined || last === null) return { fromMs, last, open: null, high: null, low: null, change: null, volume: 0, trades: 0 };
+  if (first === undefined || last === null)
+    return { fromMs, last, open: null, high: null, low: null, change: null, volume: 0, value: 0n, trades: 0 };
   const sum = (pick: (candle: Candle) => number): number => candles.reduce((total, candle) => total + pick(candle), 0);
+  const early = events.valueIn({ market, span: "1m", fromMs, beforeMs: hoursFromMs });
+  const late = events.valueIn({ market, span: "1h", fromMs: hoursFromMs, beforeMs: timeMs + 1 });
+  const count = sum(({ trades }) => trades);
   return {
     fromMs,
     last,
@@ -35,6 +41,7 @@ export function dayOfTrades(
       sum(({ size }) => size),
       Number.MAX_SAFE_INTEGER,
     ),
-    trades: sum(({ trades }) => trades),
+    value: early.trades + late.trades === count ? BigInt(early.value + late.value) : undefined,
+    trades: count,
   };
 }

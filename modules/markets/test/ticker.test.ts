@@ -43,6 +43,7 @@ t.test("X62: the ticker has the trades of 24 hours at once, and the same after a
     low: 90,
     change: -5,
     volume: 40,
+    value: "4150",
     trades: 4,
     bid: null,
     ask: 97,
@@ -74,16 +75,28 @@ t.test("X62: the figures from candles equal those of the single trades, wherever
       atMs += afterMs;
       return { atMs, price };
     });
-    const candleOf = (price: number) => ({ market, open: price, high: price, low: price, close: price, size: price, trades: 1 });
+    const candleOf = (price: number) => ({
+      market,
+      open: price,
+      high: price,
+      low: price,
+      close: price,
+      size: price,
+      value: price * price,
+      trades: 1,
+    });
     events.write(trades.map((each) => ({ ...roots, height: Height.of(++height), timeMs: each.atMs, trades: [candleOf(each.price)] })));
     const timeMs = Math.max(atMs, trades[edge % trades.length].atMs + DAY_MS + offsetMs);
     const day = dayOfTrades(events, { market, timeMs });
     const prices = trades.filter((each) => each.atMs >= day.fromMs).map(({ price }) => price);
     const extremes = prices.length === 0 ? [null, null, null] : [prices[0], Math.max(...prices), Math.min(...prices)];
-    const expected = [...extremes, prices.reduce((sum, price) => sum + price, 0), prices.length, trades.at(-1)?.price];
+    const value = prices.reduce((sum, price) => sum + price * price, 0);
+    const expected = [value, ...extremes, prices.reduce((sum, price) => sum + price, 0), prices.length, trades.at(-1)?.price];
     const lateMs = day.fromMs - (timeMs - DAY_MS);
     return (
-      lateMs >= 0 && lateMs < MINUTE_MS && String([day.open, day.high, day.low, day.volume, day.trades, day.last]) === String(expected)
+      lateMs >= 0 &&
+      lateMs < MINUTE_MS &&
+      String([day.value, day.open, day.high, day.low, day.volume, day.trades, day.last]) === String(expected)
     );
   });
   t.doesNotThrow(() => fc.assert(property, { numRuns: 100 }));
@@ -110,11 +123,16 @@ t.test("X61: a book has the time of its block, and an order that of its entry, a
   node.stop();
 
   const file = new DatabaseSync(`${folder}/markets.sqlite`);
-  file.exec("DROP TABLE places");
+  file.exec("DROP TABLE places; DROP TABLE candle_values");
   file.close();
   const upgraded = new TradedNode(t, { folder, world: node.world });
   const third = rest(upgraded, 5);
   t.same(await timesAt(upgraded), [null, null, null, null, third], "a file of release 0.2.0 has no times");
   t.has(await ask(upgraded, `/markets/${MARKET}/ticker`), { last: 101 }, "and keeps its trades");
+  const valueAfter = async (afterMs: number) => {
+    upgraded.run({ afterMs, open: [[ALICE, place("buy", { price: 101, size: 2 })]] });
+    return (await ask(upgraded, `/markets/${MARKET}/ticker`)).value;
+  };
+  t.same([await valueAfter(1), await valueAfter(DAY_MS + MINUTE_MS)], [undefined, "202"], "X62: but lacks their value");
   upgraded.stop();
 });

@@ -8,6 +8,7 @@ import { FAR_MS, listOp, optionsOp } from "../../../modules/options/test/options
 import { encodeSurfaces, SURFACE_POINTS } from "../../../types/options/series.ts";
 import { skipWithout } from "../../support/peers.ts";
 import { FAST, openVenue } from "./local_venue.ts";
+import { checkCutStop, checkPages } from "./pages_and_stops.ts";
 import { failuresOf, hasNoStructureTests, recordAnswers } from "./structures.ts";
 
 t.setTimeout(240_000);
@@ -46,6 +47,8 @@ t.test("sealstone/ccxt", { skip: skipWithout("ccxt") }, async (t) => {
     "X70: an edit keeps reduce-only after a restart, and the slippage of a trigger": checkKeptTerms,
     "X71: a trigger that has fired and waits for an auction is not reported as gone": checkAuction,
     "X105: options and dated futures are left out, with their orders and trades": checkSeries,
+    "CL30: paging by time finds every trade and order": checkPages,
+    "X70: a stop that has closed the position is closed, whatever is traded later": checkCutStop,
   };
   for (const [title, check] of Object.entries(parts)) await t.test(title, (t) => check(t, { ...world, fails: failing(t) }));
   await t.test("all these answers pass CCXT's structure tests", { skip: hasNoStructureTests }, async (t) => {
@@ -103,7 +106,7 @@ async function checkSpot(t: Test, { maker, bot, open, fails }): Promise<void> {
   t.hasStrict(bought, { status: "closed", type: "market", filled: 0.3, average: 100, price: 100, cost: 30, fee: { cost: 0.0135 } });
   t.hasStrict(await bot.fetchBalance(), { USD: { free: 969.9865, used: 0 }, ETH: { total: 0.3 } });
   t.hasStrict(await maker.fetchBalance(), { ETH: { free: 45, used: 4.7, total: 49.7 } });
-  t.hasStrict(await bot.fetchTicker(SPOT), { bid: 99.5, ask: 100, last: 100, baseVolume: 0.3 });
+  t.hasStrict(await bot.fetchTicker(SPOT), { bid: 99.5, ask: 100, last: 100, baseVolume: 0.3, quoteVolume: 30, vwap: 100 });
   t.strictSame(Object.keys(await bot.fetchTickers()).sort(), bot.symbols);
   const trade = { symbol: SPOT, price: 100, amount: 0.3, cost: 30 };
   t.hasStrict(await bot.fetchTrades(SPOT), [{ ...trade, side: "buy" }]);
@@ -332,5 +335,9 @@ async function checkSeries(t: Test, { world, clientOf, open }): Promise<void> {
   await bot.options.buy({ ...order, size: "20" });
   t.equal((await bot.options.portfolio()).positions.find(({ kind }) => kind === "call").size, "5.00");
   t.same(await seen(), before);
+  const trader = open(BUYER);
+  await open(SELLER).createLimitSellOrder("ETH/USD:USD", 1, 100);
+  await trader.createMarketBuyOrder("ETH/USD:USD", 1);
+  t.match(await trader.fetchMyTrades(undefined, 0, 1), [{ symbol: "ETH/USD:USD" }], "CL30: and take no place in a page");
   t.same(before[0].toSorted(), [PERP, SPOT, "ETH/USD:USD"]);
 }
