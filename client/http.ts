@@ -4,6 +4,7 @@
 import { unreachable } from "../types/assert.ts";
 import { concatBytes } from "../types/bytes.ts";
 import type { Height } from "../types/ids.ts";
+import { withHttpZone } from "../types/rpc/http_date.ts";
 import { failure as failureBody } from "../types/rpc/values.ts";
 import { select } from "../types/schema/index.ts";
 import { NO_ADDRESS, targetOf } from "./node_address.ts";
@@ -177,7 +178,8 @@ async function readBytes(response: Response, bytesMax: number): Promise<Answer<H
 /** RFC 9110, 10.2.3: seconds, or a date. A date counts from the response's own `Date` where that can be read, as clocks differ. */
 function retryAfterIn(headers: Headers): number | undefined {
   const text = headers.get("retry-after") ?? "";
-  const untilDateMs = /^[a-z]{3}/i.test(text) ? Date.parse(text) - (Date.parse(headers.get("date") ?? "") || Date.now()) : Number.NaN;
+  const nowMs = Date.parse(withHttpZone(headers.get("date") ?? "")) || Date.now();
+  const untilDateMs = /^[a-z]{3}/i.test(text) ? Date.parse(withHttpZone(text)) - nowMs : Number.NaN;
   const ms = /^\d+$/.test(text) ? 1_000 * Number(text) : untilDateMs;
   return Number.isNaN(ms) ? undefined : Math.max(0, Math.min(ms, RETRY_AFTER_MS_MAX));
 }

@@ -1,4 +1,4 @@
-/** CL30: pages of trades and orders that never end within one timestamp. */
+/** CL40: pages of trades and orders that never end within one timestamp. */
 
 import { countOf } from "./connection.ts";
 import type { Structure } from "./library.ts";

@@ -27,7 +27,7 @@ export async function fetchTrades(connection: Connection, symbol: string, since?
   return pageOfStructures(trades, since, limit);
 }
 
-/** The first `limit` trades from `since` on, or else the last ones (CL30). */
+/** The first `limit` trades from `since` on, or else the last ones (CL40). */
 export async function fetchMyTrades(connection: Connection, symbol?: string, since?: number, limit?: number, params: Params = {}) {
   const [sinceMs, untilMs] = [countOf(since, "since"), countOf(params.until, "until")];
   const count = countOf(limit, "limit") ?? (sinceMs === undefined ? OWN_TRADES : Number.POSITIVE_INFINITY);

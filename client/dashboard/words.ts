@@ -2,7 +2,8 @@
 
 const NUMBER = new Intl.NumberFormat("en");
 const CLOCK = new Intl.DateTimeFormat("en-GB", { hour: "2-digit", minute: "2-digit", second: "2-digit" });
-const DATE = new Intl.DateTimeFormat("en-GB", { dateStyle: "medium", timeStyle: "medium" });
+/** It names the zone, since the commands print UTC, and an hour comes twice when daylight saving ends. */
+const DATE = new Intl.DateTimeFormat("en-GB", { dateStyle: "medium", timeStyle: "long" });
 
 export const numberText = (value: number | bigint): string => NUMBER.format(value);
 
@@ -30,6 +31,10 @@ export function bytesText(bytes: number): string {
 
 export const clockText = (timeMs: number): string => `${CLOCK.format(timeMs)}.${String(Math.floor(timeMs) % 1_000).padStart(3, "0")}`;
 export const dateText = (timeMs: number): string => DATE.format(timeMs);
+
+/** For a history: the clock alone if the time is of the reader's present day. */
+export const momentText = (timeMs: number, nowMs = Date.now()): string =>
+  new Date(timeMs).toDateString() === new Date(nowMs).toDateString() ? clockText(timeMs) : dateText(timeMs);
 
 /** An amount in the asset's own unit. */
 export function amountText(amount: bigint, decimals: number): string {

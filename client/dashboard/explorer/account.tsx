@@ -6,7 +6,7 @@ import type { AssetInfo, Catalog } from "../../catalog.ts";
 import { useProof } from "../proof/prove.ts";
 import { Seal } from "../proof/seal.tsx";
 import { type Units, unitsOf } from "../units.ts";
-import { amountText, clockText, countOf, numberText, shortHash } from "../words.ts";
+import { amountText, countOf, momentText, numberText, shortHash } from "../words.ts";
 import { accountOf, blockRowsOf, type Details, historyOf, type ShownAccount } from "./answers.ts";
 import { Deposits } from "./deposits.tsx";
 import { Facts, Nothing } from "./facts.tsx";
@@ -160,7 +160,7 @@ function Entry({ transaction, account, units }: { readonly transaction: Details;
   const { lines, more } = linesOf(transaction, account, units);
   return (
     <li>
-      <time>{clockText(transaction.timeMs)}</time>
+      <time>{momentText(transaction.timeMs)}</time>
       <a href={`#/transaction/${transaction.hash}`}>
         {lines.map(({ isFailure, text, detail }, index) => (
           <p key={`${index} ${text}`}>

@@ -4,7 +4,7 @@ import { useState } from "preact/hooks";
 import { useAnswer } from "../../../client/dashboard/explorer/use_answer.ts";
 import type { PageProps } from "../../../client/dashboard/lazy_panel.tsx";
 import { useQuery } from "../../../client/dashboard/use_query.ts";
-import { bytesText, clockText, numberText, shortHash } from "../../../client/dashboard/words.ts";
+import { bytesText, momentText, numberText, shortHash } from "../../../client/dashboard/words.ts";
 import { DATA_PIECES, VALIDATORS_MIN } from "../../../types/blobs/layout.ts";
 import { t } from "../../../types/schema/index.ts";
 import { Sampler } from "./sampler.tsx";
@@ -61,7 +61,7 @@ export function Page({ node }: PageProps) {
                   <td>
                     <a href={`#/block/${height}`}>{numberText(height)}</a>
                   </td>
-                  <td>{clockText(timeMs)}</td>
+                  <td>{momentText(timeMs)}</td>
                   <td>
                     <a href={`#/account/${sender}`}>{shortHash(sender)}</a>
                   </td>

@@ -172,8 +172,16 @@ t.test("X125: the third front-run of a day demands sealed takers, and a maker in
   );
   const tried = [order("buy", 100, 10_000), makes("buy", 100, 9_000)];
   t.strictSame(world.run([...tried.map((each) => ["alice", each]), ["bob", tried[0]]]).codes, ["sealedOnly", "ok", "ok"]);
+  world.must(["carol", order("sell", 100, 10_000)]);
   world.run([], DAY_MS + 1_000);
   t.equal(world.status("alice").sealedTillMs, 0);
+  // After so long without an index, the contract trades in auctions for some minutes.
+  world.run([], 2 * DAY_MS - (world.timeMs % DAY_MS) - 300_000);
+  const countsAfter = (seconds) => {
+    for (let second = 0; second < seconds; second++) world.second();
+    return [1, 2].flatMap(() => sandwich(victimTaking()));
+  };
+  t.strictSame([...countsAfter(295), ...countsAfter(6)], [1, 2, 1, 2], "X56: the count begins again at midnight UTC");
 });
 
 t.test("X69, X123: from revision 1 a strike and a pause are urgent from those who may send them, while they have an effect", async (t) => {

@@ -7,7 +7,7 @@ import type { PageProps } from "../../../client/dashboard/lazy_panel.tsx";
 import { useStore } from "../../../client/dashboard/store.ts";
 import { useCatalog } from "../../../client/dashboard/use_catalog.ts";
 import { useQuery } from "../../../client/dashboard/use_query.ts";
-import { clockText, grouped, shortHash } from "../../../client/dashboard/words.ts";
+import { grouped, momentText, shortHash } from "../../../client/dashboard/words.ts";
 import * as views from "../../../client/hidden/views.ts";
 import { t } from "../../../types/schema/index.ts";
 import { Figures, moneyIn, orDash, Table } from "../../margin/panel/shown.tsx";
@@ -104,7 +104,7 @@ function Results({ node, market, stored }: PoolProps) {
   const opened = results.find(({ levels }) => levels.length > 0);
   const rows = results.map((each) => [
     each.number,
-    clockText(each.closedAtMs),
+    momentText(each.closedAtMs),
     OUTCOMES[each.outcome],
     each.orders,
     orDash(each.price),

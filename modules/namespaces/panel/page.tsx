@@ -3,7 +3,7 @@
 import { useState } from "preact/hooks";
 import { useAnswer } from "../../../client/dashboard/explorer/use_answer.ts";
 import type { PageProps } from "../../../client/dashboard/lazy_panel.tsx";
-import { bytesText, clockText, numberText, shortHash } from "../../../client/dashboard/words.ts";
+import { bytesText, momentText, numberText, shortHash } from "../../../client/dashboard/words.ts";
 import { toHex } from "../../../types/bytes.ts";
 import { t } from "../../../types/schema/index.ts";
 import { decodeUtf8 } from "../../../types/schema/utf8.ts";
@@ -87,7 +87,7 @@ function Entries({ base, name, count }: { readonly base: string; readonly name: 
               <tr key={index}>
                 <th scope="row">{numberText(index)}</th>
                 <td>{blockLink(height)}</td>
-                <td>{clockText(timeMs)}</td>
+                <td>{momentText(timeMs)}</td>
                 <td>{accountLink(sender)}</td>
                 <td>{shortHash(bundleHash)}</td>
                 <td>{data && bytesText(data.length)}</td>

@@ -5,7 +5,7 @@ import type { PageProps } from "../../../client/dashboard/lazy_panel.tsx";
 import { unitsOf } from "../../../client/dashboard/units.ts";
 import { useCatalog } from "../../../client/dashboard/use_catalog.ts";
 import { useQuery } from "../../../client/dashboard/use_query.ts";
-import { bytesText, clockText, countOf, numberText, shortHash, spanText } from "../../../client/dashboard/words.ts";
+import { bytesText, countOf, momentText, numberText, shortHash, spanText } from "../../../client/dashboard/words.ts";
 import { t } from "../../../types/schema/index.ts";
 
 const counts = { hot: t.u32, evicted: t.u64, revived: t.u64, pagesKept: t.u32, pagesInMemory: t.u32 };
@@ -51,7 +51,7 @@ export function Page({ node, route }: PageProps) {
       <section class="panel">
         <h2>Latest revivals</h2>
         {revived.length === 0 && <p role="status">None that this node knows.</p>}
-        <Rows rows={revived.map(({ timeMs, fields }) => [shortHash(fields.account), moneyText(fields), clockText(timeMs)])} />
+        <Rows rows={revived.map(({ timeMs, fields }) => [shortHash(fields.account), moneyText(fields), momentText(timeMs)])} />
       </section>
     </>
   );

@@ -5,7 +5,7 @@ import type { PageProps } from "../../../client/dashboard/lazy_panel.tsx";
 import { unitsOf } from "../../../client/dashboard/units.ts";
 import { useCatalog } from "../../../client/dashboard/use_catalog.ts";
 import { useQuery } from "../../../client/dashboard/use_query.ts";
-import { clockText, numberText, shortHash, spanText } from "../../../client/dashboard/words.ts";
+import { momentText, numberText, shortHash, spanText } from "../../../client/dashboard/words.ts";
 import { t } from "../../../types/schema/index.ts";
 import { unrelatedPaymentsOf } from "../../../types/validity/groups.ts";
 import { SHAPE_NAMES, SHAPES } from "../../../types/validity/shapes.ts";
@@ -80,7 +80,7 @@ export function Page({ node }: PageProps) {
             accounts,
             sheets,
             blockLink(height),
-            clockText(timeMs),
+            momentText(timeMs),
           ])}
         />
       </section>
@@ -94,7 +94,7 @@ export function Page({ node }: PageProps) {
             accountLink(owner),
             rollup,
             blockLink(height),
-            clockText(timeMs),
+            momentText(timeMs),
           ])}
         />
       </section>

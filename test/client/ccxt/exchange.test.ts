@@ -47,7 +47,7 @@ t.test("sealstone/ccxt", { skip: skipWithout("ccxt") }, async (t) => {
     "X70: an edit keeps reduce-only after a restart, and the slippage of a trigger": checkKeptTerms,
     "X71: a trigger that has fired and waits for an auction is not reported as gone": checkAuction,
     "X105: options and dated futures are left out, with their orders and trades": checkSeries,
-    "CL30: paging by time finds every trade and order": checkPages,
+    "CL40: paging by time finds every trade and order": checkPages,
     "X70: a stop that has closed the position is closed, whatever is traded later": checkCutStop,
   };
   for (const [title, check] of Object.entries(parts)) await t.test(title, (t) => check(t, { ...world, fails: failing(t) }));
@@ -338,6 +338,6 @@ async function checkSeries(t: Test, { world, clientOf, open }): Promise<void> {
   const trader = open(BUYER);
   await open(SELLER).createLimitSellOrder("ETH/USD:USD", 1, 100);
   await trader.createMarketBuyOrder("ETH/USD:USD", 1);
-  t.match(await trader.fetchMyTrades(undefined, 0, 1), [{ symbol: "ETH/USD:USD" }], "CL30: and take no place in a page");
+  t.match(await trader.fetchMyTrades(undefined, 0, 1), [{ symbol: "ETH/USD:USD" }], "CL40: and take no place in a page");
   t.same(before[0].toSorted(), [PERP, SPOT, "ETH/USD:USD"]);
 }

@@ -4,6 +4,7 @@
 import { setTimeout as wait } from "node:timers/promises";
 import { gunzipSync } from "node:zlib";
 import { systemCodeOf } from "../../../../node/command/failure.ts";
+import { withHttpZone } from "../../../../types/rpc/http_date.ts";
 import type { OptionQuote } from "./option_board.ts";
 import type { Observed } from "./quote.ts";
 
@@ -81,7 +82,7 @@ const STATUS_HINTS: Readonly<Record<number, string>> = {
 /** RFC 9110: `Retry-After` has seconds, or a date. */
 export function refusalOf(status: number, retryAfter: string | null | undefined): Failed {
   const header = retryAfter ?? "";
-  const ms = /^\d+(\.\d+)?$/.test(header) ? 1_000 * Number(header) : Date.parse(header) - Date.now();
+  const ms = /^\d+(\.\d+)?$/.test(header) ? 1_000 * Number(header) : Date.parse(withHttpZone(header)) - Date.now();
   const hint = status >= 300 && status < 400 ? "redirects are not followed" : STATUS_HINTS[status];
   return {
     reason: `responded with HTTP ${status}${hint === undefined ? "" : ` (${hint})`}`,
