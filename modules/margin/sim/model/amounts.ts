@@ -1,4 +1,4 @@
-/** What an account is worth and what it needs (X30, X36, X37), as the table "Amounts" of EXACTLY.md defines it. Nothing here writes. */
+/** What an account is worth and what it needs (X30, X36, X37), as SPEC.md defines it. Nothing here writes. */
 
 import { MARKET_STATES } from "../../../../types/markets/markets.ts";
 import type { Account, Contract, Model, Position, Prices, PricesOf, SeriesRules } from "./store.ts";

@@ -1,4 +1,4 @@
-/** Orders and fills in the model: X35, X37, X50, X70 and X91, as the section "Orders" of EXACTLY.md has them. */
+/** Orders and fills in the model: X35, X37, X50, X70 and X91, as SPEC.md has them. */
 
 import { MARKET_CODES } from "../../../../types/markets/codes.ts";
 import { EVENT_TAKERS } from "../../../../types/markets/market_event.ts";
