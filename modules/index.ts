@@ -2,6 +2,7 @@
  *  lazily, so a program loads only what it uses. */
 
 import type { CommandsEntry } from "../node/cli/commands.ts";
+import type { ChangesEntry } from "../node/cli/venue_changes.ts";
 import type { NodeModuleEntry } from "../node/modules/entry.ts";
 import type { VenueModuleEntry } from "../node/venue_file/venue.ts";
 import type { SimulatorModuleEntry } from "../simulator/module_sim.ts";
@@ -32,7 +33,7 @@ import { symbols } from "./symbols/api.ts";
 import { validity, validityV1 } from "./validity/api.ts";
 import { venue } from "./venue/api.ts";
 
-export type ModuleEntry = NodeModuleEntry & CommandsEntry & SimulatorModuleEntry & TestnetModuleEntry & VenueModuleEntry;
+export type ModuleEntry = NodeModuleEntry & CommandsEntry & SimulatorModuleEntry & TestnetModuleEntry & VenueModuleEntry & ChangesEntry;
 
 export const MODULES: readonly ModuleEntry[] = [
   {
@@ -42,6 +43,7 @@ export const MODULES: readonly ModuleEntry[] = [
     sim: () => import("./markets/sim/index.ts"),
     testnet: () => import("./markets/sim/testnet/index.ts"),
     commands: () => import("./markets/commands/index.ts"),
+    changes: () => import("./markets/commands/venue_changes.ts"),
     section: () => import("./markets/commands/venue_section.ts"),
   },
   {
@@ -50,6 +52,7 @@ export const MODULES: readonly ModuleEntry[] = [
     node: () => import("./members/node.ts"),
     sim: () => import("./members/sim/index.ts"),
     commands: () => import("./members/commands/index.ts"),
+    changes: () => import("./members/commands/venue_changes.ts"),
   },
   {
     api: builders,
@@ -57,6 +60,7 @@ export const MODULES: readonly ModuleEntry[] = [
     node: () => import("./builders/node.ts"),
     sim: () => import("./builders/sim/index.ts"),
     commands: () => import("./builders/commands/index.ts"),
+    changes: () => import("./builders/commands/venue_changes.ts"),
   },
   {
     api: symbols,
@@ -65,6 +69,7 @@ export const MODULES: readonly ModuleEntry[] = [
     sim: () => import("./symbols/sim/index.ts"),
     testnet: () => import("./symbols/sim/testnet/index.ts"),
     commands: () => import("./symbols/commands/index.ts"),
+    changes: () => import("./symbols/commands/venue_changes.ts"),
     section: () => import("./symbols/commands/venue_section.ts"),
   },
   {
@@ -74,6 +79,7 @@ export const MODULES: readonly ModuleEntry[] = [
     sim: () => import("./venue/sim/index.ts"),
     testnet: () => import("./venue/sim/testnet/index.ts"),
     commands: () => import("./venue/commands/index.ts"),
+    changes: () => import("./venue/commands/venue_changes.ts"),
     section: () => import("./venue/commands/venue_section.ts"),
   },
   {
@@ -83,6 +89,7 @@ export const MODULES: readonly ModuleEntry[] = [
     sim: () => import("./oracles/sim/index.ts"),
     testnet: () => import("./oracles/sim/testnet/index.ts"),
     commands: () => import("./oracles/commands/index.ts"),
+    changes: () => import("./oracles/commands/venue_changes.ts"),
     section: () => import("./oracles/commands/venue_section.ts"),
   },
   {
@@ -92,6 +99,7 @@ export const MODULES: readonly ModuleEntry[] = [
     node: () => import("./margin/node/index.ts"),
     testnet: () => import("./margin/sim/testnet/index.ts"),
     commands: () => import("./margin/commands/index.ts"),
+    changes: () => import("./margin/commands/venue_changes.ts"),
     section: () => import("./margin/commands/venue_section.ts"),
   },
   {
@@ -109,6 +117,7 @@ export const MODULES: readonly ModuleEntry[] = [
     sim: () => import("./lending/sim/index.ts"),
     testnet: () => import("./lending/sim/testnet/index.ts"),
     commands: () => import("./lending/commands/index.ts"),
+    changes: () => import("./lending/commands/venue_changes.ts"),
   },
   {
     api: guards,
@@ -117,6 +126,7 @@ export const MODULES: readonly ModuleEntry[] = [
     sim: () => import("./guards/sim/index.ts"),
     testnet: () => import("./guards/sim/testnet/index.ts"),
     commands: () => import("./guards/commands/index.ts"),
+    changes: () => import("./guards/commands/venue_changes.ts"),
     section: () => import("./guards/commands/venue_section.ts"),
   },
   {
@@ -135,6 +145,7 @@ export const MODULES: readonly ModuleEntry[] = [
     sim: () => import("./fees/sim/index.ts"),
     testnet: () => import("./fees/sim/testnet/index.ts"),
     commands: () => import("./fees/commands/index.ts"),
+    changes: () => import("./fees/commands/venue_changes.ts"),
     section: () => import("./fees/commands/venue_section.ts"),
   },
   {
@@ -222,6 +233,7 @@ export const MODULES: readonly ModuleEntry[] = [
     state: () => import("./hidden/state/index.ts"),
     testnet: () => import("./hidden/sim/testnet/index.ts"),
     commands: () => import("./hidden/commands/index.ts"),
+    changes: () => import("./hidden/commands/venue_changes.ts"),
     node: () => import("./hidden/node/index.ts"),
     sim: () => import("./hidden/sim/index.ts"),
   },

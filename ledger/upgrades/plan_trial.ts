@@ -1,4 +1,5 @@
-/** UP12: tries a plan on a copy of the state, so that its signers learn of a refused parameter before the plan's height. */
+/** UP12: tries a plan on a copy of the state, so that its signers learn of a refused parameter before the plan's height.
+ *  It finds what reading a plan file (UP13) or comparing a venue file (UP15) cannot know without running the modules. */
 
 import type { StateSnapshot } from "../../types/application.ts";
 import { assert } from "../../types/assert.ts";

@@ -8,7 +8,7 @@ import { describeIssues } from "./json_file.ts";
 import { namedModulesSchemaOf, type PlannableEntry, plannableOf, strict } from "./named_modules.ts";
 import type { PlanNames } from "./plan_names.ts";
 
-/** The template with its plan in the form of a genesis. `chainId`, `sequence` and `height` of a plan file are ignored. Throws
+/** The template with its plan in the form of a genesis. `chainId`, `sequence`, `height` and `names` of a plan file are ignored. Throws
  *  CommandFailure "usage". */
 export async function withEncodedPlan(
   template: Readonly<Record<string, unknown>>,
@@ -16,7 +16,14 @@ export async function withEncodedPlan(
 ): Promise<unknown> {
   const ignored = z.unknown().optional();
   const modules = namedModulesSchemaOf(await plannableOf(entries), names);
-  const plan = strict({ chainId: ignored, name: z.unknown().default("genesis"), sequence: ignored, height: ignored, modules });
+  const plan = strict({
+    chainId: ignored,
+    name: z.unknown().default("genesis"),
+    sequence: ignored,
+    height: ignored,
+    names: ignored,
+    modules,
+  });
   const parsed = z.object({ plan }).safeParse(template);
   if (!parsed.success) throw usageFailure(`template ${path} has mistakes:\n${describeIssues(parsed.error).join("\n")}`);
   const encoded = parsed.data.plan.modules.map((module) => ({ ...module, parameters: toHex(module.parameters) }));

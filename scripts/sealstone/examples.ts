@@ -38,7 +38,7 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
   backup: ["store backup data /backups/monday"],
   restore: ["store restore /backups/monday data"],
   upgrade: ["upgrade show"],
-  "upgrade plan": ["upgrade plan markets --height +100000 --out plan.json"],
+  "upgrade plan": ["upgrade plan markets --height +100000 --out plan.json", "upgrade plan --venue venue.yaml"],
   sign: ["upgrade sign plan.json --config v0/config.json --out v0.sig.json"],
   submit: ["upgrade submit v0.sig.json v1.sig.json v2.sig.json --seed-file alice.seed"],
   show: ["upgrade show", "upgrade show plan.json v0.sig.json v1.sig.json"],

@@ -3,14 +3,13 @@
 import type { Command } from "commander";
 import { withAllVersions } from "../../ledger/upgrades/known_modules.ts";
 import { MODULES } from "../../modules/index.ts";
-import { clientOf, executed, printable } from "../../node/cli/client.ts";
+import { clientOf, executed, orFail, printable } from "../../node/cli/client.ts";
 import type { Ending, ModuleCommands } from "../../node/cli/commands.ts";
 import { type NodeChoice, nodeOption } from "../../node/cli/node_option.ts";
 import { warn } from "../../node/cli/outcome.ts";
 import { fromOption, readSigner } from "../../node/cli/testnet_account.ts";
-import { EXIT_CODES, usageFailure } from "../../node/command/failure.ts";
+import { CommandFailure, EXIT_CODES, usageFailure } from "../../node/command/failure.ts";
 import { HELP_GROUPS } from "../../node/command/help_groups.ts";
-import { integerOf } from "../../node/command/options.ts";
 import { type JsonChoice, printResult } from "../../node/command/result.ts";
 import { type PlannableModule, plannableOf } from "../../node/config/named_modules.ts";
 import { withApplication } from "../../node/modules/application_file.ts";
@@ -19,10 +18,11 @@ import type { ModulesResponse } from "../../types/rpc/module_routes.ts";
 import { isQuorum } from "../../types/votes/validator_set.ts";
 import { fetchModules } from "./module.ts";
 import { checkPlan, fetchPlanNames } from "./upgrade_check.ts";
-import { adviceOf, draftPlan } from "./upgrade_draft.ts";
+import { adviceOf, draftPlan, heightOf } from "./upgrade_draft.ts";
 import { describeFile, isSamePlan, type PlanFile, planFileText, readPlanFile, requireTrueNames, writeNewFile } from "./upgrade_files.ts";
 import { type SignOptions, signPlan } from "./upgrade_sign.ts";
 import { adviceText, planText, trialText, upgradesText } from "./upgrade_text.ts";
+import type { VenuePlanOptions } from "./venue_plan/index.ts";
 
 interface PlanOptions extends JsonChoice {
   readonly application?: string;
@@ -43,13 +43,19 @@ export function addUpgrade(program: Command, ending: Ending): void {
     .description("Activate or replace modules on a running chain, by a plan that a quorum of validators signs.");
   upgrade
     .command("plan")
-    .description("write the plan that activates these modules and those that they need, or takes them to their next version")
-    .argument("<modules...>", "such as markets, or revision for the next revision of the rules")
-    .requiredOption("--height <height>", "the first block that runs the new versions, or +N for so many blocks from now")
-    .requiredOption("--out <file>", "the new plan file")
+    .description("write the plan that activates or upgrades modules; with --venue, show what would make the chain equal to a venue file")
+    .argument("[modules...]", "such as markets, or revision for the next revision of the rules; those that they need are added")
+    .option(
+      "--height <height>",
+      "the first block that runs the new versions, or +N for so many blocks from now (with --venue, default: +100000)",
+    )
+    .option("--out <file>", "the new plan file; with --venue it may be left out")
+    .option("--venue <file>", "in place of modules: compare this venue file with the chain; nothing is sent")
+    .option("--network <directory>", "with --venue: where `network init` has put the accounts (default: search beside the file)")
+    .option("--write-files", "with --venue: update the reporters' files in that directory")
     .option(...APPLICATION)
     .addOption(nodeOption())
-    .action(writePlan);
+    .action(runPlan);
   upgrade
     .command("sign")
     .description("check a plan and sign it with a validator's key; needs no node")
@@ -86,11 +92,21 @@ export function addUpgrade(program: Command, ending: Ending): void {
     .action(show);
 }
 
+async function runPlan(names: readonly string[], options: NodeChoice & Partial<VenuePlanOptions>): Promise<void> {
+  const { venue, height, out } = options;
+  if (venue !== undefined) {
+    if (names.length > 0) throw usageFailure("name modules or give --venue, not both");
+    return orFail((await import("./venue_plan/index.ts")).planVenue({ ...options, venue }));
+  }
+  if (options.network !== undefined || options.writeFiles === true) throw usageFailure("--network and --write-files go with --venue");
+  if (names.length === 0) throw usageFailure("name the modules of the plan, or a venue file with --venue");
+  if (height === undefined || out === undefined) throw usageFailure("a plan needs --height, such as +100000, and --out, its new file");
+  return writePlan(names, { ...options, height, out });
+}
+
 async function writePlan(names: readonly string[], options: NodeChoice & PlanOptions & Record<"height" | "out", string>): Promise<void> {
-  const given = integerOf(options.height.replace(/^\+/, ""), { name: "--height", min: 1, max: 2 ** 52, fallback: 0 });
   const [list, modules] = await Promise.all([fetchModules(options), plannableModules(options)]);
-  const height = options.height.startsWith("+") ? list.height + given : given;
-  if (height <= list.height) throw usageFailure(`the chain is at height ${list.height} already; choose a later --height`);
+  const height = heightOf(options.height, list);
   const plan = await draftPlan({ names, height, modules, list, choice: options });
   const { toFillIn, examples, notes } = adviceOf(plan.modules, { modules, list });
   // Validators of an earlier release can sign a plan without "names".
@@ -165,7 +181,11 @@ async function whyRefused(
 /** The one plan that all files are about, with the signatures of current validators, and what the node would say to it. */
 async function readProposal(paths: readonly string[], list: ModulesResponse, options: NodeChoice & PlanOptions) {
   const modules = await plannableModules(options);
-  const names = await fetchPlanNames(options, list);
+  // Signatures carry their plan's bytes, so they are submitted also through a node that cannot list its names.
+  const names = await fetchPlanNames(options, list).catch((error: unknown) => {
+    if (!(error instanceof CommandFailure)) throw error;
+    return undefined;
+  });
   const files: PlanFile[] = [];
   for (const path of paths) files.push(await readPlanFile(path, modules, names));
   const first = files.find(({ signature }) => signature === undefined) ?? (files[0] as PlanFile);
@@ -176,7 +196,7 @@ async function readProposal(paths: readonly string[], list: ModulesResponse, opt
     );
   if (first.chainId !== list.chainId)
     throw usageFailure(`${first.path} is for chain ${first.chainId}, and the node runs chain ${list.chainId}`);
-  requireTrueNames(first, names);
+  if (names !== undefined) requireTrueNames(first, names);
   const byKey = new Map(files.flatMap(({ signature }) => (signature === undefined ? [] : [[signature.publicKey, signature] as const])));
   const signers = list.signers.filter(({ publicKey }) => byKey.has(publicKey));
   for (const { path, signature } of files) {

@@ -3,6 +3,7 @@
 import type { ModuleCommands } from "../../node/cli/commands.ts";
 import { answered, type NodeChoice, rpcOf } from "../../node/cli/node_option.ts";
 import { usageFailure } from "../../node/command/failure.ts";
+import { integerOf } from "../../node/command/options.ts";
 import type { PlannableModule } from "../../node/config/named_modules.ts";
 import { defaultParametersOf, type PlanTerms, planTermsOf } from "../../node/config/plan_defaults.ts";
 import { readableFieldsOf } from "../../node/config/plan_values.ts";
@@ -56,6 +57,14 @@ export async function draftPlan({ names, height, modules, list, choice }: DraftR
   }
   const name = names.join(", ").slice(0, PLAN_NAME_LENGTH_MAX);
   return { chainId: list.chainId, name, sequence: list.nextSequence, height, modules: entries };
+}
+
+/** The value of `--height`. Throws CommandFailure "usage". */
+export function heightOf(text: string, list: Pick<ModulesResponse, "height">): number {
+  const given = integerOf(text.replace(/^\+/, ""), { name: "--height", min: 1, max: 2 ** 52, fallback: 0 });
+  const height = text.startsWith("+") ? list.height + given : given;
+  if (height <= list.height) throw usageFailure(`the chain is at height ${list.height} already; choose a later --height`);
+  return height;
 }
 
 export interface DraftAdvice {

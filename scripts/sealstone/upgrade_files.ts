@@ -91,7 +91,7 @@ export function requireTrueNames({ path, names }: PlanFile, chain: PlanNames): v
 }
 
 /** With one line for each entry of `names`, which nobody edits. */
-export function planFileText({ names, ...plan }: { readonly names?: PlanNames | undefined; readonly modules: unknown }): string {
+export function planFileText({ names, ...plan }: { readonly names?: PlanNames | undefined; readonly [key: string]: unknown }): string {
   const text = JSON.stringify(plan, undefined, 2);
   if (names === undefined) return `${text}\n`;
   const listed = JSON.stringify({ names }, undefined, 2).replace(/\{[^{}[\]]*\}/g, (entry) => entry.replace(/\s+/g, " "));

@@ -52,7 +52,7 @@ const PACKAGE_OWNERS: readonly { readonly pattern: RegExp; readonly folders: rea
   { pattern: /^(preact|uplot|lightweight-charts)$/, folders: ["client/dashboard"] },
   { pattern: /^@noble\/hashes$/, folders: ["crypto", "client/dashboard"] },
   { pattern: /^lru-cache$/, folders: ["types"] },
-  { pattern: /^zod$/, folders: ["node/command", "node", "simulator", "testnet"] },
+  { pattern: /^zod$/, folders: ["node/command", "node", "node/cli", "simulator", "testnet"] },
   { pattern: /^yaml$/, folders: ["node", "simulator", "testnet"] },
   { pattern: /^(sodium-native|@chainsafe\/blst|@noble\/.+)$/, folders: ["crypto"] },
   { pattern: /^@chainsafe\/ssz$/, folders: ["types", "simulator", "testnet"] },

@@ -73,7 +73,8 @@ t.test("UP13: a module knows the symbols that an earlier one of the plan gives, 
 
 t.test("UP13: what would drop the plan on every chain is a mistake of the file", async (t) => {
   const cases = [
-    ["margin", { contracts: "ETH/USD:USD:0.01:0.1:10%:2000000" }, /"contracts" must list/],
+    ["margin", { contracts: "ETH/USD:USD:0.01:0.1:10%:2000000" }, /takes the number of an asset, not USD/],
+    ["margin", { contracts: "garbage" }, /"contracts" must list/],
     ["margin", { contracts: [{ ...CONTRACT, quote: "USDD" }] }, /contracts\.0\.quote: no asset "USDD" .*did you mean "USD"/],
     ["margin", { contracts: [{ ...CONTRACT, tick: "0.001" }] }, /tick 0.001 is not a multiple of 0.01/],
     ["margin", { contracts: [{ ...CONTRACT, initialMargin: 0.1 }] }, /initialMargin: must be a percentage/],

@@ -33,6 +33,7 @@ const handlersOf = (context: GuardsContext): Handlers<typeof guards> => ({
   activate() {
     // SH13
     if (context.markets.shards.hasMarketsAway()) throw new Error("guards: they see only the hub's fills, so move all markets there first");
+    // X57: no measure lasts without end.
     const { pauseSeconds, sealedSeconds, changeSeconds, lossUnitsMin } = context.parameters;
     if (
       Math.min(pauseSeconds, changeSeconds, lossUnitsMin) < 1 ||

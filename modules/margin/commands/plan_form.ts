@@ -7,10 +7,12 @@ import * as bounds from "../../../types/margin/contracts.ts";
 import type { Values } from "../../../types/modules/declaration.ts";
 import type { margin } from "../api.ts";
 
+const EXAMPLE = [{ feed: "ETH/USD", quote: "USD", lot: "0.01", tick: "0.1", initialMargin: "10%", capUnits: 2_000_000 }];
+
 export const planForm: PlanForm<Values<typeof margin.parameters.fields>> = {
   fields: {
     contracts: listField({
-      example: [{ feed: "ETH/USD", quote: "USD", lot: "0.01", tick: "0.1", initialMargin: "10%", capUnits: 2_000_000 }],
+      example: EXAMPLE,
       itemOf: (names) =>
         strict({
           feed: feedSymbol,
@@ -24,6 +26,11 @@ export const planForm: PlanForm<Values<typeof margin.parameters.fields>> = {
     }),
   },
   check({ contracts, takerPpm, makerPpm, rebatePpm }, names) {
+    const [, symbol] = /(?:^|,)[^:,]+:(\d*[A-Za-z]\w*):/.exec(contracts) ?? [];
+    if (symbol !== undefined)
+      throw new InputError(
+        `as one text, "contracts" takes the number of an asset, not ${symbol}; or write a list such as ${JSON.stringify(EXAMPLE)}`,
+      );
     for (const { feed, asset, lot, tick, initialPpm, capUnits } of bounds.parseContractList(contracts)) {
       if (Math.max(asset, capUnits) >= 2 ** 32) throw new InputError(`the asset and the cap of ${feed} must be below 2^32`);
       if (parseDecimal(lot, "a lot").numerator * parseDecimal(tick, "a tick").numerator === 0n)

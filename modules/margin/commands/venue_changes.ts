@@ -1,0 +1,126 @@
+/** UP15: compares the section `perpetuals` of a venue file with a chain. */
+
+import { formatGrains, type MarketInfo, type TradedAsset } from "../../../client/catalog.ts";
+import * as changes from "../../../node/cli/venue_changes.ts";
+import { digitsOf, formatPercent, formatUnits, parseDecimal, parseUnits } from "../../../types/assets/units.ts";
+import { announcementOf } from "../../../types/venue/announcement.ts";
+import { reopeningOf, settingState } from "../../markets/commands/venue_changes.ts";
+import { oracles } from "../../oracles/api.ts";
+import { contractsOf, feedsOf } from "../../oracles/commands/venue_changes.ts";
+import { margin } from "../api.ts";
+import type { PerpetualsDetails } from "./venue_section.ts";
+
+type Wanted = PerpetualsDetails["contracts"][number] & PerpetualsDetails["fees"];
+type Present = Awaited<ReturnType<typeof contractsOf>>[number];
+type Feed = Awaited<ReturnType<typeof feedsOf>>[number];
+type Terms = Pick<Wanted, "initialPpm" | "capUnits" | "takerPpm" | "makerPpm" | "rebatePpm">;
+
+const JUMP_FIRST = changes.later("the jump limit of its feed must fall first");
+
+export const compare: changes.Compare = async ({ module, chain, version }) => {
+  const { contracts, fees } = module.details as PerpetualsDetails;
+  const [present, feeds] = await Promise.all([contractsOf(chain), feedsOf(chain)]);
+  const isOf = (wanted: Pick<Wanted, "feed" | "asset">, each: Present): boolean =>
+    each.symbol === wanted.feed && each.asset === wanted.asset;
+  const planned: object[] = [];
+  const listed = contracts.flatMap((contract): changes.Difference[] => {
+    const wanted = { ...contract, ...fees };
+    const { feed: symbol, asset, lot, tick, initialPpm, capUnits } = wanted;
+    const key = `perpetuals.contracts.${symbol}`;
+    const feed = feeds.find((each) => each.symbol === symbol);
+    const quote = chain.catalog.traded.find((each) => each.asset === asset);
+    const own = present.find((each) => isOf(wanted, each));
+    if (own !== undefined) return compareContract(wanted, { own, market: marketOf(chain, own), feed, key });
+    const initialMargin = formatPercent(initialPpm);
+    const added = (remedy: changes.Remedy) => [
+      { sign: "+" as const, key, text: `tick ${tick}, lot ${lot}, initial margin ${initialMargin}`, remedy },
+    ];
+    if (quote === undefined) return added(changes.later("the markets must admit its asset first"));
+    if (feed === undefined && changes.versionOf(chain, oracles) > 0) return added(changes.later("its feed must open first"));
+    if (feed !== undefined && feed.jumpPpm > initialPpm) return added(JUMP_FIRST);
+    if (version > 0 && feed !== undefined) return added(opening(wanted, { feed, quote }));
+    planned.push({ feed: symbol, quote: quote.isNamed ? quote.symbol : asset, lot, tick, initialMargin, capUnits });
+    return added(changes.BY_PLAN);
+  });
+  const removed = present
+    .filter((each) => !contracts.some((wanted) => isOf(wanted, each)))
+    .map((each) => removalOf(each, marketOf(chain, each)));
+  const [taker, maker, rebate] = [fees.takerPpm, fees.makerPpm, fees.rebatePpm].map(formatPercent);
+  return { differences: [...listed, ...removed], planned: version === 0 ? { contracts: planned, taker, maker, rebate } : undefined };
+};
+
+const marketOf = ({ catalog }: changes.RunningChain, { market }: Present): MarketInfo | undefined =>
+  catalog.markets.find((each) => each.market === market);
+
+const termsOf = ({ initialPpm, capUnits, takerPpm, makerPpm, rebatePpm }: Terms): Terms => ({
+  initialPpm,
+  capUnits,
+  takerPpm,
+  makerPpm,
+  rebatePpm,
+});
+
+const textsOf = (terms: Terms, quote: TradedAsset) => ({
+  initialMargin: formatPercent(terms.initialPpm),
+  openInterestCap: formatGrains(quote, BigInt(terms.capUnits) * BigInt(quote.unit)),
+  takerFee: formatPercent(terms.takerPpm),
+  makerFee: formatPercent(terms.makerPpm - terms.rebatePpm),
+});
+
+function flagsOf(terms: Terms, quote: TradedAsset): readonly string[] {
+  const { initialMargin, openInterestCap, takerFee, makerFee } = textsOf(terms, quote);
+  return ["--initial-rate", initialMargin, "--cap", openInterestCap, "--taker-fee", takerFee, `--maker-fee=${makerFee}`];
+}
+
+function opening(wanted: Wanted, { feed, quote }: { readonly feed: Feed; readonly quote: TradedAsset }): changes.Remedy {
+  if (digitsOf(parseDecimal(wanted.tick, "the tick")) > feed.decimals) return changes.fixed(`its feed has only ${feed.decimals} decimals`);
+  const sizeDecimals = digitsOf(parseDecimal(wanted.lot, "the lot"));
+  const steps = { lot: Number(parseUnits(wanted.lot, sizeDecimals)), tick: Number(parseUnits(wanted.tick, feed.decimals)) };
+  const input = { feed: feed.feed, asset: quote.asset, sizeDecimals, ...steps, ...termsOf(wanted) };
+  const asset = quote.isNamed ? quote.symbol : `${quote.asset}`;
+  const words = ["contract", "open", feed.symbol, "--asset", asset, "--tick", wanted.tick, "--lot", wanted.lot, ...flagsOf(wanted, quote)];
+  return changes.announcing(words, announcementOf(margin, "openContract", input));
+}
+
+function compareContract(
+  wanted: Wanted,
+  {
+    own,
+    market,
+    feed,
+    key,
+  }: { readonly own: Present; readonly market: MarketInfo | undefined; readonly feed: Feed | undefined; readonly key: string },
+): changes.Difference[] {
+  if (market === undefined || own.status === "settling")
+    return [{ sign: "+", key, text: "a new contract", remedy: changes.later("the present one must be settled first") }];
+  const sizes = {
+    tick: [formatUnits(own.tick, own.feedDecimals), wanted.tick],
+    lot: [formatUnits(own.lot, own.sizeDecimals), wanted.lot],
+  } as const;
+  const [before, after] = [textsOf(own, market.quote), textsOf(wanted, market.quote)];
+  const pairs = Object.fromEntries(
+    Object.entries(before).map(([name, text]) => [name, [text, after[name as keyof typeof after]] as const]),
+  );
+  const words = ["contract", "set", `${own.market}`, ...flagsOf(wanted, market.quote)];
+  const setting = changes.announcing(words, announcementOf(margin, "setTerms", { market: own.market, ...termsOf(wanted) }));
+  return [
+    ...changes.changedOf(key, sizes, changes.fixed("to replace the contract, take it out of the file, apply that, and then add it again")),
+    ...changes.changedOf(key, pairs, (feed?.jumpPpm ?? 0) > wanted.initialPpm ? JUMP_FIRST : setting),
+    ...reopeningOf(market, key),
+  ];
+}
+
+/** A contract is halted, and then settled. */
+function removalOf(own: Present, market: MarketInfo | undefined): changes.Difference {
+  const key = `perpetuals.contracts.${own.symbol}`;
+  if (own.status === "settling")
+    return { sign: "-", key, text: "is being settled", remedy: { type: "underWay", why: "its positions are being closed" } };
+  const caution = "Settling closes all positions in it at the last mark.";
+  if (market?.state !== "cancelsOnly")
+    return { sign: "-", key, text: "becomes cancel-only, and is then settled", remedy: settingState(own, "cancelsOnly"), caution };
+  const remedy = changes.announcing(
+    ["contract", "settle", `${own.market}`],
+    announcementOf(margin, "settleContract", { market: own.market }),
+  );
+  return { sign: "-", key, text: "is settled", remedy, caution };
+}

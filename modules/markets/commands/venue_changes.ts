@@ -1,0 +1,134 @@
+/** UP15: compares the section `spot` of a venue file with a chain. */
+
+import { formatGrains, type MarketInfo } from "../../../client/catalog.ts";
+import { fetchAs } from "../../../node/cli/node_option.ts";
+import * as changes from "../../../node/cli/venue_changes.ts";
+import { formatPercent, InputError, trimZeros } from "../../../types/assets/units.ts";
+import { planListings, quoteAdmissionOf } from "../../../types/markets/listing.ts";
+import type { Admission, FeeLevel } from "../../../types/markets/markets.ts";
+import { marketsRoute } from "../../../types/markets/routes.ts";
+import { venueAnnouncementOf } from "../../../types/venue/announcement.ts";
+import { announcedAdmissionsOf } from "../../../types/venue/description.ts";
+import { STATE_WORDS } from "./text.ts";
+import type { SpotDetails, SpotMarket } from "./venue_section.ts";
+
+type Difference = changes.Difference;
+type Rules = Parameters<typeof planListings>[1];
+
+const NEVER = changes.fixed("no plan changes the parameters of the markets");
+const AFTER_PLAN = changes.later("the plan must activate the markets first");
+
+export const compare: changes.Compare = async ({ venue, module, chain, version }) => {
+  const details = module.details as SpotDetails;
+  const wanted = details.parameters;
+  const present = version === 0 ? wanted : { ...wanted, ...(await fetchAs(chain, "markets", marketsRoute.response)) };
+  const { venue: account = wanted.venue, subaccountFee = 0n, orderUnitsMin = 0, bandPpm = 0, feeLevels } = present;
+  const pairs = {
+    account: [changes.accountText(venue, account), changes.accountText(venue, wanted.venue)],
+    fees: [tiersText(feeLevels), tiersText(wanted.feeLevels)],
+    priceBand: [formatPercent(bandPpm), formatPercent(wanted.bandPpm)],
+    subaccountFee: [changes.feeAmountText(chain, subaccountFee), changes.feeAmountText(chain, wanted.subaccountFee)],
+  } as const;
+  const listing = { chain, rules: { orderUnitsMin, feeLevels }, admitted: [...chain.catalog.traded] as Admission[] };
+  const listed = [...compareQuotes(details, listing), ...details.markets.flatMap((market) => compareMarket(market, listing))];
+  const differences = [
+    ...changes.changedOf("spot", pairs, NEVER),
+    ...listed.map((each) => (version === 0 ? { ...each, remedy: AFTER_PLAN } : each)),
+    ...closedOf(details, chain),
+  ];
+  // UP11: a plan that upgrades the markets repeats the chain's parameters.
+  const planned = { venue: account, subaccountFee: `${subaccountFee}`, orderUnitsMin, bandPpm, feeLevels };
+  return { differences, planned: version < module.api.version ? planned : undefined };
+};
+
+interface Listing {
+  readonly chain: changes.RunningChain;
+  readonly rules: Rules;
+  /** Those of the chain, and those that the commands so far announce. */
+  readonly admitted: Admission[];
+}
+
+const tiersText = (levels: readonly FeeLevel[]): string =>
+  `[${levels.map(({ fromUnits, takerPpm, makerPpm }) => `from ${fromUnits}: ${formatPercent(takerPpm)} and ${formatPercent(makerPpm)}`).join(", ")}]`;
+
+const admissionOf = ({ asset, grainDigits, unit }: Admission) => venueAnnouncementOf({ type: "assetAdmit", asset, grainDigits, unit });
+
+/** The file is valid by itself, and may still not fit what the chain has fixed. */
+function unlessFixed(remedyOf: () => changes.Remedy): changes.Remedy {
+  try {
+    return remedyOf();
+  } catch (error) {
+    if (!(error instanceof InputError)) throw error;
+    return changes.fixed(error.message);
+  }
+}
+
+function compareQuotes({ quotes }: SpotDetails, { chain, rules, admitted }: Listing): Difference[] {
+  return quotes.flatMap((quote): Difference[] => {
+    const { asset, symbol, minimum } = quote;
+    const present = chain.catalog.traded.find((each) => each.asset === asset);
+    if (present !== undefined) {
+      const pair = [formatGrains(present, BigInt(present.unit) * BigInt(rules.orderUnitsMin)), minimum] as const;
+      return changes.changedOf("spot.minimumOrders", { [symbol]: pair }, changes.fixed("it was fixed when the markets admitted the asset"));
+    }
+    const remedy = unlessFixed(() => {
+      const admission = quoteAdmissionOf(quote, minimum, rules);
+      admitted.push(admission);
+      return changes.announcing(["venue", "announce", "asset", symbol, "--minimum", minimum], admissionOf(admission));
+    });
+    return [{ sign: "+", key: `spot.minimumOrders.${symbol}`, text: minimum, remedy }];
+  });
+}
+
+const isOf = ({ base, quote }: Pick<SpotMarket, "base" | "quote">, market: MarketInfo): boolean =>
+  market.isContract !== true && market.base.asset === base.asset && market.quote.asset === quote.asset;
+
+function compareMarket(wanted: SpotMarket, listing: Listing): Difference[] {
+  const { symbol, tick, lot } = wanted;
+  const key = `spot.markets.${symbol}`;
+  const present = listing.chain.catalog.markets.findLast((each) => isOf(wanted, each));
+  const why = "to replace the market, take it out of the file, apply that, and then add it again";
+  const sizes = present && ({ tick: [trimZeros(present.tickSize), tick], lot: [trimZeros(present.lotSize), lot] } as const);
+  const changed = changes.changedOf(key, sizes ?? {}, changes.fixed(why));
+  if (present === undefined || (changed.length > 0 && present.state === "cancelsOnly"))
+    return [{ sign: "+", key, text: `tick ${tick}, lot ${lot}`, remedy: unlessFixed(() => opening(wanted, listing)) }];
+  return [...changed, ...reopeningOf(present, key)];
+}
+
+function opening(wanted: SpotMarket, { chain, rules, admitted }: Listing): changes.Remedy {
+  const { symbol, tick, lot } = wanted;
+  const request = { base: wanted.base, quote: wanted.quote, tick, lot };
+  const { assets } = planListings([request], rules, admitted);
+  admitted.push(...assets);
+  // As the command does it: the first admission of an asset counts, whoever has announced it.
+  const counting = [...chain.catalog.traded, ...announcedAdmissionsOf(chain.announced), ...admitted].reverse();
+  const opened = planListings([request], rules, counting).markets.map((terms) =>
+    venueAnnouncementOf({ type: "marketOpen", market: 0, ...terms }),
+  );
+  return changes.announcing(["venue", "announce", "market", symbol, "--tick", tick, "--lot", lot], ...assets.map(admissionOf), ...opened);
+}
+
+export function settingState({ market }: Pick<MarketInfo, "market">, state: "open" | "cancelsOnly"): changes.Remedy {
+  const words = ["venue", "announce", "state", `${market}`, STATE_WORDS[state]];
+  return changes.announcing(words, venueAnnouncementOf({ type: "marketSet", market, state }));
+}
+
+/** A market that stands in the file is meant to be open. */
+export function reopeningOf(present: MarketInfo, key: string): Difference[] {
+  const caution = "If the guardian or a failed check has halted it, find out why before you open it.";
+  const changed = changes.changedOf(key, { state: [STATE_WORDS[present.state], STATE_WORDS.open] }, settingState(present, "open"));
+  return changed.map((each) => ({ ...each, caution }));
+}
+
+/** A spot market is never deleted. One that takes only cancels counts as closed. */
+function closedOf({ markets }: SpotDetails, { catalog }: changes.RunningChain): Difference[] {
+  const kept = markets.map((wanted) => catalog.markets.findLast((each) => isOf(wanted, each)));
+  return catalog.markets
+    .filter((each) => each.isContract !== true && each.state !== "cancelsOnly" && !kept.includes(each))
+    .map((each) => ({
+      sign: "-",
+      key: `spot.markets.${each.symbol}`,
+      text: "becomes cancel-only",
+      remedy: settingState(each, "cancelsOnly"),
+    }));
+}

@@ -1,0 +1,53 @@
+/** UP15: compares the section `feeds` of a venue file with a chain. */
+
+import { succeeded } from "../../../node/cli/client.ts";
+import * as changes from "../../../node/cli/venue_changes.ts";
+import { formatPercent } from "../../../types/assets/units.ts";
+import { margin } from "../../../types/margin/margin.ts";
+import { encodeReporters } from "../../../types/oracles/feeds.ts";
+import { announcementOf } from "../../../types/venue/announcement.ts";
+import { oracles } from "../api.ts";
+import type { FeedsDetails } from "./venue_section.ts";
+
+export async function feedsOf(chain: changes.RunningChain) {
+  return changes.versionOf(chain, oracles) === 0 ? [] : (succeeded(await chain.client.use(oracles).oracles.feeds({})).value?.feeds ?? []);
+}
+
+export async function contractsOf(chain: changes.RunningChain) {
+  if (changes.versionOf(chain, margin) === 0) return [];
+  return succeeded(await chain.client.use(margin).margin.contracts({})).value?.contracts ?? [];
+}
+
+export const compare: changes.Compare = async ({ venue, module, chain, version }) => {
+  const { feeds, reporters: named } = module.details as FeedsDetails;
+  const reporters = named.map(({ id }) => id);
+  const [present, contracts] = await Promise.all([feedsOf(chain), contractsOf(chain)]);
+  const listed = feeds.flatMap(({ symbol, decimals, jumpPpm }): changes.Difference[] => {
+    const [key, jumpLimit] = [`feeds.prices.${symbol}`, formatPercent(jumpPpm)];
+    const feed = present.find((each) => each.symbol === symbol);
+    const terms = { symbol, decimals: feed?.decimals ?? decimals, jumpPpm, reporters: encodeReporters(reporters) };
+    const words = ["feed", "set", symbol, "--decimals", `${terms.decimals}`, "--jump-limit", jumpLimit, "--reporters", reporters.join(",")];
+    const setting = version === 0 ? changes.BY_PLAN : changes.announcing(words, announcementOf(oracles, "setFeed", terms));
+    if (feed === undefined) return [{ sign: "+", key, text: `${decimals} decimals, jump limit ${jumpLimit}`, remedy: setting }];
+    const isAbove = contracts.some((each) => each.feed === feed.feed && each.initialPpm < jumpPpm);
+    const pairs = {
+      jumpLimit: [formatPercent(feed.jumpPpm), jumpLimit],
+      reporters: [feed.reporters.map(({ reporter }) => reporter), reporters].map((ids) => changes.accountsText(venue, ids)) as [
+        string,
+        string,
+      ],
+    } as const;
+    return [
+      ...changes.changedOf(key, { decimals: [`${feed.decimals}`, `${decimals}`] }, changes.fixed("a feed keeps its decimals")),
+      ...changes.changedOf(key, pairs, isAbove ? changes.later("the initial margin of its contracts must rise first") : setting),
+    ];
+  });
+  const remedy = changes.fixed("a feed is never deleted; it goes stale when its reporters stop");
+  const others = present.filter(({ symbol }) => !feeds.some((each) => each.symbol === symbol));
+  const removed = others.map(({ symbol, feed }) => ({ sign: "-" as const, key: `feeds.prices.${symbol}`, text: `feed ${feed}`, remedy }));
+  const planned = {
+    reporters,
+    feeds: feeds.map(({ symbol, decimals, jumpPpm }) => ({ symbol, decimals, jumpLimit: formatPercent(jumpPpm) })),
+  };
+  return { differences: [...listed, ...removed], planned: version === 0 ? planned : undefined };
+};

@@ -1,0 +1,50 @@
+/** UP15: compares the assets of a venue file, and their registrar, with a chain. */
+
+import * as changes from "../../../node/cli/venue_changes.ts";
+import type { VenueAsset } from "../../../node/venue_file/venue.ts";
+import type { AccountId } from "../../../types/ids.ts";
+
+export const compare: changes.Compare = async (context) => {
+  const { venue, module, chain, version, parameters } = context;
+  const registrar = changes.presentParametersOf(chain, module.api)?.registrar as AccountId | undefined;
+  const presentOf = ({ asset }: VenueAsset) => chain.catalog.assets.find((each) => each.asset === asset);
+  const differences = venue.assets.flatMap((wanted): changes.Difference[] => {
+    const [key, present] = [`assets.${wanted.symbol}`, presentOf(wanted)];
+    const issuer = changes.accountText(venue, wanted.issuer);
+    if (present === undefined) {
+      const remedy = registrar === undefined ? changes.later("the plan must activate symbols first") : creating(wanted, registrar);
+      return [{ sign: "+", key, text: `${wanted.decimals} decimals, issued by ${issuer}`, remedy }];
+    }
+    const pairs = {
+      decimals: [`${present.decimals}`, `${wanted.decimals}`],
+      issuer: [changes.accountText(venue, present.issuer), issuer],
+    } as const;
+    const named = changes.changedOf(key, { symbol: [present.symbol, wanted.symbol] }, changes.BY_PLAN);
+    return [...named, ...changes.changedOf(key, pairs, changes.fixed("an asset keeps its decimals and its issuer"))];
+  });
+  const others = chain.catalog.assets.filter(({ asset, isNamed }) => isNamed && !venue.assets.some((each) => each.asset === asset));
+  const remedy = changes.fixed("an asset keeps its symbol; list it in the file");
+  const own = changes.compareParameters(context, { ignored: ["assets"] });
+  // Only the first plan names assets, and only those that exist.
+  const assets = version === 0 ? venue.assets.filter(presentOf).map(({ asset, symbol }) => ({ asset, symbol })) : [];
+  return {
+    differences: [
+      ...differences,
+      ...others.map(({ symbol, asset }) => ({ sign: "-" as const, key: `assets.${symbol}`, text: `asset ${asset}`, remedy })),
+      ...own.differences,
+    ],
+    planned: own.planned && { ...parameters, assets },
+  };
+};
+
+function creating({ asset, symbol, decimals, issuer }: VenueAsset, registrar: AccountId): changes.Remedy {
+  const terms = ["--decimals", `${decimals}`, "--number", `${asset}`];
+  const commands =
+    issuer === registrar
+      ? [{ words: ["asset", "create", symbol, ...terms], signer: issuer }]
+      : [
+          { words: ["asset", "create", ...terms], signer: issuer },
+          { words: ["asset", "name", `${asset}`, symbol], signer: registrar },
+        ];
+  return { type: "commands", commands };
+}
