@@ -94,6 +94,8 @@ export const ROWS: readonly Row[] = [
     MEMORY,
   ]),
   TRANSFERS,
+  // This load has 16,384 senders, so none signs often enough for a table (ET2).
+  rowOf("rare-keys", "--load 262144", [{ name: "transfers/s", read: ({ txPerSecond }) => txPerSecond }, MEMORY]),
   { ...TRANSFERS, name: "shared", ourArgs: ["--signatures", "shared"] },
   rowOf("operations", "--load 4000 --operations-per-transaction 64", [
     { name: "operations/s", read: ({ operationsPerSecond }) => operationsPerSecond, offered: 4_000 * 64 },

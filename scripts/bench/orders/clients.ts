@@ -1,6 +1,7 @@
 /** One client of the public SDK for each key, as 64 separate bots would have. */
 
 import type { Operation } from "../../../types/transactions/transaction.ts";
+import { batchSenderOf } from "./batches.ts";
 import type { SendOrder } from "./load.ts";
 import type { ClientKind } from "./steps.ts";
 import { describeResult, type Key, MARKET, REQUEST_DEADLINE_MS, type Venue } from "./venue.ts";
@@ -40,9 +41,13 @@ export function createSenders(venue: Venue): (kind: ClientKind) => readonly Send
     };
   }
 
+  function senderOf(kind: ClientKind, key: Key, at: number): SendOrder {
+    if (kind === "batch") return batchSenderOf(venue, key);
+    return kind === "buy" || kind === "openBuy" ? buyerOf(key, at, kind === "buy" ? {} : OPEN) : traderOf(key, kind);
+  }
+
   return (kind) => {
-    const isBuy = kind === "buy" || kind === "openBuy";
-    const senders = made.get(kind) ?? keys.map((key, at) => (isBuy ? buyerOf(key, at, kind === "buy" ? {} : OPEN) : traderOf(key, kind)));
+    const senders = made.get(kind) ?? keys.map((key, at) => senderOf(kind, key, at));
     made.set(kind, senders);
     return senders;
   };

@@ -4,8 +4,8 @@ import type { Row } from "../comparison.ts";
 import type { Arrivals, LoadResult } from "./load.ts";
 
 /** http, link, joined: `createTrader`, with open orders. buy: `markets.buy` and `sell` as they are, sealed and proven. openBuy: the same
- *  without `sealed`, `prove` and `deposit`. The last two return with the order's fills. */
-export type ClientKind = "http" | "link" | "joined" | "buy" | "openBuy";
+ *  without `sealed`, `prove` and `deposit`. These two return with the order's fills. batch: transfers by the batch route. */
+export type ClientKind = "http" | "link" | "joined" | "buy" | "openBuy" | "batch";
 
 export interface Step {
   readonly client: ClientKind;
@@ -37,6 +37,7 @@ export const STEPS: Readonly<Record<string, Step>> = {
   HTTP: { client: "http", arrivals: closed(2) },
   links: { client: "link", arrivals: closed(32), withoutLinks: "HTTP" },
   "links, 8 a turn": { client: "joined", arrivals: closed(12, 8), withoutLinks: "HTTP" },
+  "transfers in batches": { client: "batch", arrivals: closed(1, 32) },
   "links, no tables": { client: "link", arrivals: closed(32), withoutLinks: "HTTP", isWithoutTables: true },
 };
 
@@ -48,6 +49,7 @@ const COMPARED: readonly (readonly [step: string, field: keyof typeof LABELS, ta
   ["links, no tables", "perSecond", "≥ 8"],
   ["links", "perSecond", "≥ 12"],
   ["links, 8 a turn", "perSecond", "≥ 50"],
+  ["transfers in batches", "perSecond", "≥ 1.35"],
   ["link at 20/s", "medianMs", "≤ 0.75"],
   ["link at 200/s", "medianMs", "≤ 0.4"],
   ["link at 200/s", "p99Ms", "≤ 0.5"],

@@ -17,6 +17,7 @@ export type Sdk = typeof import("../../../client/index.ts");
 
 export interface Key {
   readonly account: Account;
+  readonly seed: Uint8Array;
   /** Half of the keys buy and half sell, all at one price, so every second order fills. */
   readonly side: "buy" | "sell";
   /** The validator that it talks to. */
@@ -111,7 +112,12 @@ export async function withVenue<Result>(
         signal,
         hasLinks: hasLinksIn(root),
         chainId: parts.chainIdOf(files.genesis),
-        keys: files.accounts.map((each, at) => ({ account: accountOf(each), side: at % 2 ? "sell" : "buy", node: (at >> 1) % VALIDATORS })),
+        keys: files.accounts.map((each, at) => ({
+          account: accountOf(each),
+          seed: each.seed,
+          side: at % 2 ? "sell" : "buy",
+          node: (at >> 1) % VALIDATORS,
+        })),
         rpcOf: (node) => sdk.createRpc({ baseUrl: urls[node] as string, deadlineMs: REQUEST_DEADLINE_MS }),
         kill: (node) => supervisor.kill(node),
         async restart(node) {
