@@ -82,7 +82,8 @@ async function apply(): Promise<string[]> {
 }
 
 t.test("UP15: a venue equals the file that has founded it", async (t) => {
-  const { json } = await compare();
+  const { json, stderr } = await compare();
+  t.equal(stderr, "");
   t.hasStrict(json, { isEqual: true, plan: null });
   t.match(reportText("venue.yaml", json), /^No changes\./);
 });

@@ -1,9 +1,9 @@
 /** UP15: lets each module of a venue file compare itself with the chain, and collects the entries of the plan. */
 
 import type { ModuleCommands } from "../../../node/cli/commands.ts";
-import { defaultParametersOf, planTermsOf } from "../../../node/cli/plan_defaults.ts";
 import * as changes from "../../../node/cli/venue_changes.ts";
 import { encodeModules, type NamedModule, type PlannableModule } from "../../../node/config/named_modules.ts";
+import { defaultParametersOf, planTermsOf } from "../../../node/config/plan_defaults.ts";
 import { readableFieldsOf } from "../../../node/config/plan_values.ts";
 import type { Venue, VenueModule } from "../../../node/venue_file/venue.ts";
 import type { ModuleApi } from "../../../types/modules/declaration.ts";
