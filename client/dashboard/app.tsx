@@ -6,20 +6,32 @@ import { Faucet } from "./faucet.tsx";
 import type { Feed } from "./feed/feed.ts";
 import { LazyPage } from "./lazy_panel.tsx";
 import { Icon } from "./look/icon.tsx";
+import { Navigation } from "./navigation.tsx";
 import { Overview } from "./overview/overview.tsx";
 import type { Panel } from "./panel.ts";
 import { route } from "./route.ts";
 import { useStore } from "./store.ts";
 
-const OVERVIEW: Panel = { name: "Overview", pages: [""], show: (feed) => <Overview feed={feed} /> };
-const EXPLORER: Panel = { name: "Explorer", pages: EXPLORER_PAGES, show: (feed, at) => <Explorer feed={feed} route={at} /> };
+const OVERVIEW: Panel = { name: "Overview", group: undefined, pages: [""], show: (feed) => <Overview feed={feed} /> };
+const EXPLORER: Panel = {
+  name: "Explorer",
+  group: undefined,
+  pages: EXPLORER_PAGES,
+  show: (feed, at) => <Explorer feed={feed} route={at} />,
+};
 const loadChaos = async () => ({ Page: (await import("./chaos/chaos.tsx")).Chaos });
 const CHAOS: Panel = {
   name: "Chaos",
+  group: "Testnet",
   pages: ["chaos"],
   show: (feed, at) => <LazyPage key="Chaos" load={loadChaos} feed={feed} route={at} />,
 };
-const FAUCET: Panel = { name: "Faucet", pages: ["faucet"], show: (feed, { name }) => <Faucet key={name} feed={feed} account={name} /> };
+const FAUCET: Panel = {
+  name: "Faucet",
+  group: "Testnet",
+  pages: ["faucet"],
+  show: (feed, { name }) => <Faucet key={name} feed={feed} account={name} />,
+};
 
 export function App({ feed, panels }: { readonly feed: Feed; readonly panels: readonly Panel[] }) {
   const at = useStore(route);
@@ -38,13 +50,7 @@ export function App({ feed, panels }: { readonly feed: Feed; readonly panels: re
         </a>
         <ChainName feed={feed} />
         <Clusters feed={feed} />
-        <nav aria-label="Sections">
-          {parts.map((part) => (
-            <a key={part.name} href={`#/${part.pages[0]}`} aria-current={part === open ? "page" : undefined}>
-              {part.name}
-            </a>
-          ))}
-        </nav>
+        <Navigation panels={parts} open={open} />
       </header>
       <main id="main" tabIndex={-1}>
         {open.show(feed, at)}

@@ -4,8 +4,13 @@ import type { JsonObject } from "../json.ts";
 import type { Feed } from "./feed/feed.ts";
 import type { Route } from "./route.ts";
 
+/** The menus of the navigation, in their order. */
+export const PANEL_GROUPS = ["Trading", "Venue", "Network", "Apps", "Testnet"] as const;
+
 export interface Panel {
   readonly name: string;
+  /** The menu that lists it. Only the overview and the explorer stand outside the menus. */
+  readonly group: (typeof PANEL_GROUPS)[number] | undefined;
   /** The routes (`#/PAGE`) that the panel shows. Its link leads to the first. */
   readonly pages: readonly string[];
   readonly show: (feed: Feed, route: Route) => preact.JSX.Element;

@@ -12,6 +12,7 @@ import { assert } from "../../types/assert.ts";
 import type { AccountId } from "../../types/ids.ts";
 import { openBrowser } from "../bench/chromium.ts";
 import { startTestnet, type Testnet } from "../entries/testnet.ts";
+import { openPage } from "./open_page.ts";
 
 export interface ScreenshotOptions {
   readonly chromium: string;
@@ -119,7 +120,7 @@ async function visitExplorer(page: Page, testnet: Testnet, shoot: Shoot): Promis
 }
 
 async function visitMarket(page: Page, shoot: Shoot): Promise<void> {
-  await page.getByRole("link", { name: "Markets" }).click();
+  await openPage(page, "Markets");
   await page.getByRole("button", { name: "Use a test account" }).click();
   const buy = page.getByRole("button", { name: /^Buy \w/ });
   await page.getByLabel(/^Size/).fill("2");
@@ -135,7 +136,7 @@ async function visitMarket(page: Page, shoot: Shoot): Promise<void> {
 
 /** Cuts off one validator, which the chain tolerates, and then a second. */
 async function partition(page: Page): Promise<void> {
-  await page.getByRole("link", { name: "Chaos" }).click();
+  await openPage(page, "Chaos");
   await page.getByRole("button", { name: /^v3,/ }).press("ArrowRight");
   await page.locator(".faults li").waitFor();
   await pause(ONE_CUT_OFF_MS);

@@ -6,12 +6,13 @@ import type { BrowserContext, Page } from "playwright-core";
 import type { Test } from "tap";
 import { createRpc, createTrader, testnetAccount, transfer } from "../../client/index.ts";
 import { openBrowser } from "../../scripts/bench/chromium.ts";
+import { openPage } from "../../scripts/docs/open_page.ts";
 import { addSvgExport } from "../../scripts/docs/screenshots.ts";
 import type { Testnet } from "../../scripts/entries/testnet.ts";
 import { openDashboard } from "../../testnet/dashboard/server.ts";
+import { checkLayout } from "../client/dashboard/layout.ts";
 import { executable } from "./example_page.ts";
 
-const PHONE = { width: 390, height: 844 };
 export const DESK = { width: 1360, height: 900 };
 export const WAIT_MS_MAX = 45_000;
 
@@ -83,21 +84,6 @@ export async function lieAbout(page: Page, url: RegExp, [truth, lie]: readonly [
   });
 }
 
-/** It fits a phone, and a screen reader has a name for everything that can be used or seen. */
-export async function checkLayout(t: Test, page: Page): Promise<void> {
-  await page.setViewportSize(PHONE);
-  // Charts take their new width a frame later.
-  const fits = () => page.evaluate<boolean>("document.documentElement.scrollWidth <= innerWidth");
-  for (const endMs = Date.now() + WAIT_MS_MAX; !(await fits()) && Date.now() < endMs; ) await page.waitForTimeout(100);
-  t.ok(await fits(), `${page.url()} fits a phone`);
-  t.notMatch(
-    await page.locator("body").ariaSnapshot(),
-    /- (button|link|textbox|searchbox|spinbutton|combobox|slider|img)(:| \[|$)/m,
-    page.url(),
-  );
-  await page.setViewportSize(DESK);
-}
-
 /** A payment to a new account fails. Then the faucet opens and funds that account. */
 async function checkFaucet(t: Test, page: Page, { url, chainId }: Testnet): Promise<void> {
   const to = "fa".repeat(32);
@@ -143,7 +129,7 @@ async function checkSvg(t: Test, page: Page): Promise<void> {
 
 /** By dragging, then by keyboard. */
 async function breakAndHeal(t: Test, page: Page): Promise<void> {
-  await page.getByRole("link", { name: "Chaos" }).click();
+  await openPage(page, "Chaos");
   await page.getByRole("button", { name: /^v3,/ }).dragTo(page.locator(".island.new"));
   await page.locator(".transcript li", { hasText: "partition 0,1,2/3: in force" }).waitFor();
   await page.locator(".faults", { hasText: "partition 0,1,2/3" }).waitFor();

@@ -4,6 +4,7 @@ import { useState } from "preact/hooks";
 import type { Height } from "../../../types/ids.ts";
 import { certificateRoute } from "../../../types/rpc/chain.ts";
 import { type Infer, select } from "../../../types/schema/index.ts";
+import { Table } from "../look/table.tsx";
 import { useProof } from "../proof/prove.ts";
 import type { Checked } from "../proof/questions.ts";
 import { asShown, Seal } from "../proof/seal.tsx";
@@ -76,33 +77,22 @@ function isShown({ value, header }: Extract<Checked<"block">, { readonly ok: tru
 
 function Results({ block: { results } }: { readonly block: ShownBlock }) {
   const [count, setCount] = useState(ROWS_FIRST);
+  const shown = results.slice(0, count);
   if (results.length === 0) return <p class="soft">This block has no transactions.</p>;
   return (
     <>
-      <div class="wide">
-        <table>
-          <thead>
-            <tr>
-              <th scope="col">Transaction</th>
-              <th scope="col">Lane</th>
-              <th scope="col">Result (unverified)</th>
-            </tr>
-          </thead>
-          <tbody>
-            {results.slice(0, count).map((result) => (
-              <tr key={result.hash}>
-                <th scope="row">
-                  <a href={`#/transaction/${result.hash}`}>
-                    <code>{shortHash(result.hash)}</code>
-                  </a>
-                </th>
-                <td>{result.lane}</td>
-                <td class={result.code === 0 ? "" : "failed"}>{resultText(result)}</td>
-              </tr>
-            ))}
-          </tbody>
-        </table>
-      </div>
+      <Table
+        heads={["Transaction", "Lane", "Result (unverified)"]}
+        rows={shown.map((result) => [
+          <a key="hash" href={`#/transaction/${result.hash}`}>
+            <code>{shortHash(result.hash)}</code>
+          </a>,
+          result.lane,
+          <span key="result" class={result.code === 0 ? "" : "failed"}>
+            {resultText(result)}
+          </span>,
+        ])}
+      />
       {results.length > count && (
         <button type="button" onClick={() => setCount(count + 500)}>
           Show more of {numberText(results.length)}

@@ -2,6 +2,7 @@
 
 import { useRef } from "preact/hooks";
 import type { Feed } from "../feed/feed.ts";
+import { Table } from "../look/table.tsx";
 import { useStore } from "../store.ts";
 import { clockText, numberText, shortHash } from "../words.ts";
 import { type BlockRow, blockRowsOf } from "./answers.ts";
@@ -28,35 +29,27 @@ export function LatestBlocks({ feed, node }: { readonly feed: Feed; readonly nod
 export function BlockTable({ blocks }: { readonly blocks: readonly BlockRow[] }) {
   const most = Math.max(1, ...blocks.map(({ transactionCount }) => transactionCount));
   return (
-    <div class="wide">
-      <table>
-        <thead>
-          <tr>
-            <th scope="col">Height</th>
-            <th scope="col">Time</th>
-            <th scope="col">Transactions</th>
-            <th scope="col">Sealed</th>
-            <th scope="col">Proposed by</th>
-            <th scope="col">Built by</th>
-          </tr>
-        </thead>
-        <tbody>
-          {blocks.map(({ height, timeMs, transactionCount, sealedCount, proposer, builder }) => (
-            <tr key={height}>
-              <th scope="row">
-                <a href={`#/block/${height}`}>{numberText(height)}</a>
-              </th>
-              <td>{clockText(timeMs)}</td>
-              <td class="amount" style={{ "--share": `${(90 * transactionCount) / most}%` }}>
-                {numberText(transactionCount)}
-              </td>
-              <td>{numberText(sealedCount)}</td>
-              <td>v{proposer}</td>
-              <td>{builder === undefined ? "its proposer" : <a href={`#/account/${builder}`}>{shortHash(builder)}</a>}</td>
-            </tr>
-          ))}
-        </tbody>
-      </table>
-    </div>
+    <Table
+      heads={["Height", "Time", "Transactions", "Sealed", "Proposed by", "Built by"]}
+      keys={blocks.map(({ height }) => height)}
+      rows={blocks.map(({ height, timeMs, transactionCount, sealedCount, proposer, builder }) => [
+        <a key="height" href={`#/block/${height}`}>
+          {numberText(height)}
+        </a>,
+        clockText(timeMs),
+        <div key="count" class="amount" style={{ "--share": `${(90 * transactionCount) / most}%` }}>
+          {numberText(transactionCount)}
+        </div>,
+        numberText(sealedCount),
+        `v${proposer}`,
+        builder === undefined ? (
+          "its proposer"
+        ) : (
+          <a key="builder" href={`#/account/${builder}`}>
+            {shortHash(builder)}
+          </a>
+        ),
+      ])}
+    />
   );
 }

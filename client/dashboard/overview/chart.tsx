@@ -24,7 +24,7 @@ interface ChartProps {
 }
 
 const HEIGHT = 190;
-const STEPS = [1, 10, 100, 1e3, 1e4, 1e5, 1e6].flatMap((power) => [power, 2 * power, 5 * power]);
+const STEPS = Array.from({ length: 16 }, (_, digits) => 10 ** digits).flatMap((power) => [power, 2 * power, 5 * power]);
 const FONT = "12px system-ui, sans-serif";
 
 export function Chart({ title, time, lines, bands, format }: ChartProps) {
@@ -89,7 +89,7 @@ function optionsOf({ width, lines, format, bands, choose }: Making): uPlot.Optio
     scales: { y: { range: (_, __, max) => [0, topOf(max)] } },
     axes: [
       { ...axis, grid: { show: false }, size: 26, splits: thirds, values: (_, seconds) => seconds.map(secondsAgo) },
-      { ...axis, size: 58, space: 36, incrs: STEPS, values: (_, values) => values.map(format) },
+      { ...axis, size: axisWidthOf, space: 36, incrs: STEPS, values: (_, values) => values.map(format) },
     ],
     series: [
       {},
@@ -104,6 +104,10 @@ function optionsOf({ width, lines, format, bands, choose }: Making): uPlot.Optio
     },
   };
 }
+
+/** Leaves room for the longest label, at 8 px a character. uPlot first asks without labels. */
+const axisWidthOf = (_plot: uPlot, labels: readonly string[] | null): number =>
+  Math.max(58, ...(labels ?? []).map((label) => 10 + 8 * label.length));
 
 /** Axis ticks that stay in place while the lines scroll. */
 const thirds = (_plot: uPlot, _axis: number, from: number, to: number): number[] =>

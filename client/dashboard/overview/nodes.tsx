@@ -3,6 +3,7 @@
 import { attention } from "../attention.ts";
 import { type Feed, type FeedState, STATUS_PACE } from "../feed/feed.ts";
 import type { NodeStatus } from "../feed/node_status.ts";
+import { Table } from "../look/table.tsx";
 import { useStore } from "../store.ts";
 import { bytesText, countOf, msText, numberText, spanText } from "../words.ts";
 
@@ -65,54 +66,35 @@ export function Nodes({ feed }: { readonly feed: Feed }) {
   return (
     <section class="panel" aria-labelledby="nodes-title">
       <h2 id="nodes-title">Nodes</h2>
-      <div class="wide">
-        <table>
-          <thead>
-            <tr>
-              <th scope="col">Node</th>
-              <th scope="col">State</th>
-              <th scope="col">Height</th>
-              <th scope="col">Round trip</th>
-              <th scope="col">CPU</th>
-              <th scope="col">Memory</th>
-              <th scope="col">Uptime</th>
-              <th scope="col">Leader delay</th>
-              <th scope="col">Runtime</th>
-            </tr>
-          </thead>
-          <tbody>
-            {rows.map((row) => (
-              <Row key={row.name} row={row} level={state.finalHeight - meanwhile} />
-            ))}
-          </tbody>
-        </table>
-      </div>
+      <Table
+        heads={["Node", "State", "Height", "Round trip", "CPU", "Memory", "Uptime", "Leader delay", "Runtime"]}
+        rows={rows.map((row) => cellsOf(row, state.finalHeight - meanwhile))}
+      />
     </section>
   );
 }
 
-function Row({ row, level }: { readonly row: Seen; readonly level: number }) {
-  const { name, state, isUp, finalHeight, roundTripMs, leader, own } = row;
+function cellsOf({ name, state, isUp, finalHeight, roundTripMs, leader, own }: Seen, level: number) {
   const behind = finalHeight === undefined ? 0 : level - finalHeight;
-  return (
-    <tr class={isUp ? "" : "down"}>
-      <th scope="row">{name}</th>
-      <td>
-        <i class={isUp ? "dot good" : "dot bad"} /> {state}
-      </td>
-      <td>
-        {finalHeight === undefined ? "–" : numberText(finalHeight)}
-        {behind >= BEHIND_MIN && <small class="warn"> {countOf(behind, "block")} behind</small>}
-      </td>
-      <td>{msText(roundTripMs)}</td>
-      <td>{own?.cpuShare === undefined ? "–" : `${Math.round(100 * own.cpuShare)} %`}</td>
-      <td>{own === undefined ? "–" : bytesText(own.memoryBytes)}</td>
-      <td>{own === undefined ? "–" : spanText(own.uptimeMs)}</td>
-      <td>
-        {msText(leader?.delayMs)}
-        {leader?.isSlow === true && <small class="warn"> slow, loses turns</small>}
-      </td>
-      <td class="runtime">{own?.runtime ?? "–"}</td>
-    </tr>
-  );
+  return [
+    name,
+    <>
+      <i class={isUp ? "dot good" : "dot bad"} /> {state}
+    </>,
+    <>
+      {finalHeight === undefined ? "–" : numberText(finalHeight)}
+      {behind >= BEHIND_MIN && <small class="warn"> {countOf(behind, "block")} behind</small>}
+    </>,
+    msText(roundTripMs),
+    own?.cpuShare === undefined ? "–" : `${Math.round(100 * own.cpuShare)} %`,
+    own === undefined ? "–" : bytesText(own.memoryBytes),
+    own === undefined ? "–" : spanText(own.uptimeMs),
+    <>
+      {msText(leader?.delayMs)}
+      {leader?.isSlow === true && <small class="warn"> slow, loses turns</small>}
+    </>,
+    <span key="runtime" class="runtime">
+      {own?.runtime ?? "–"}
+    </span>,
+  ];
 }

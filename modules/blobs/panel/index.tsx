@@ -2,4 +2,4 @@
 
 import { lazyPanel } from "../../../client/dashboard/lazy_panel.tsx";
 
-export const panel = lazyPanel({ name: "Blobs", pages: ["blobs"], module: "blobs", load: () => import("./page.tsx") });
+export const panel = lazyPanel({ name: "Blobs", group: "Apps", pages: ["blobs"], module: "blobs", load: () => import("./page.tsx") });

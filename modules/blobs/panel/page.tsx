@@ -3,6 +3,7 @@
 import { useState } from "preact/hooks";
 import { useAnswer } from "../../../client/dashboard/explorer/use_answer.ts";
 import type { PageProps } from "../../../client/dashboard/lazy_panel.tsx";
+import { Table } from "../../../client/dashboard/look/table.tsx";
 import { useQuery } from "../../../client/dashboard/use_query.ts";
 import { bytesText, momentText, numberText, shortHash } from "../../../client/dashboard/words.ts";
 import { DATA_PIECES, VALIDATORS_MIN } from "../../../types/blobs/layout.ts";
@@ -37,40 +38,25 @@ export function Page({ node }: PageProps) {
       {chosen !== undefined && <Sampler key={chosen.round} node={node} number={chosen.number} onAgain={() => choose(chosen.number)} />}
       <section class="panel" hidden={events.length === 0}>
         <h2>Newest blobs, as this node reports them</h2>
-        <div class="wide">
-          <table>
-            <thead>
-              <tr>
-                {COLUMNS.map((name) => (
-                  <th key={name} scope="col">
-                    {name}
-                  </th>
-                ))}
-              </tr>
-            </thead>
-            <tbody>
-              {events.map(({ height, timeMs, fields: { number, name, sender, root, size } }) => (
-                <tr key={number}>
-                  <th scope="row">
-                    <button type="button" aria-pressed={number === chosen?.number} onClick={() => choose(number)}>
-                      Sample {number}
-                    </button>
-                  </th>
-                  <td>{name}</td>
-                  <td>{bytesText(size)}</td>
-                  <td>
-                    <a href={`#/block/${height}`}>{numberText(height)}</a>
-                  </td>
-                  <td>{momentText(timeMs)}</td>
-                  <td>
-                    <a href={`#/account/${sender}`}>{shortHash(sender)}</a>
-                  </td>
-                  <td>{shortHash(root)}</td>
-                </tr>
-              ))}
-            </tbody>
-          </table>
-        </div>
+        <Table
+          heads={COLUMNS}
+          keys={events.map(({ fields }) => fields.number)}
+          rows={events.map(({ height, timeMs, fields: { number, name, sender, root, size } }) => [
+            <button key="sample" type="button" aria-pressed={number === chosen?.number} onClick={() => choose(number)}>
+              Sample {number}
+            </button>,
+            name,
+            bytesText(size),
+            <a key="block" href={`#/block/${height}`}>
+              {numberText(height)}
+            </a>,
+            momentText(timeMs),
+            <a key="sender" href={`#/account/${sender}`}>
+              {shortHash(sender)}
+            </a>,
+            shortHash(root),
+          ])}
+        />
       </section>
     </>
   );

@@ -6,10 +6,12 @@ import { blobs, createLightClient, createRpc, namespace, testnetAccount } from "
 import { findErasureCode, loadErasureCode } from "../../../node/machine/erasure_code.ts";
 import { failureResponse } from "../../../node/rpc/http/errors.ts";
 import { openBrowser } from "../../../scripts/bench/chromium.ts";
+import { openPage } from "../../../scripts/docs/open_page.ts";
 import { startTestnet } from "../../../scripts/entries/testnet.ts";
+import { checkLayout } from "../../../test/client/dashboard/layout.ts";
 import { createNativeClient } from "../../../test/support/native_client.ts";
 import "../../../test/support/native_routines.ts";
-import { checkLayout, DESK, WAIT_MS_MAX, watchErrors } from "../../../test/testnet/dashboard_journeys.ts";
+import { DESK, WAIT_MS_MAX, watchErrors } from "../../../test/testnet/dashboard_journeys.ts";
 import { executable, hasNoBrowser } from "../../../test/testnet/example_page.ts";
 
 t.setTimeout(240_000);
@@ -97,7 +99,7 @@ t.test("blobs on four validators", { skip: findErasureCode() === undefined && "t
     const page = await browser.newPage();
     await page.setViewportSize(DESK);
     await page.goto(await net.openDashboard());
-    await page.getByRole("link", { name: "Blobs" }).click();
+    await openPage(page, "Blobs");
     await page.getByRole("button", { name: "Sample 1" }).click();
     await page.locator(".sampling", { hasText: /blob 1Available\. 30 of 30 pieces, drawn from 2,048/ }).waitFor();
     t.equal(await page.locator(".sampling li.proven").count(), 30);
@@ -106,7 +108,7 @@ t.test("blobs on four validators", { skip: findErasureCode() === undefined && "t
     await page.getByRole("button", { name: "Draw again" }).click();
     await page.getByText(/Invalid data from this node: it did not send piece/).waitFor();
     t.same([await page.locator(".sampling li.proven").count(), await page.locator(".sampling li.false").count()], [29, 1]);
-    await page.getByRole("link", { name: "Namespaces" }).click();
+    await openPage(page, "Namespaces");
     await page.getByRole("heading", { name: "Newest entries of batches" }).waitFor();
     await checkLayout(t, page);
     t.same(errors, []);

@@ -2,4 +2,10 @@
 
 import { lazyPanel } from "../../../client/dashboard/lazy_panel.tsx";
 
-export const panel = lazyPanel({ name: "Bridges", pages: ["bridges"], module: "bridges", load: () => import("./page.tsx") });
+export const panel = lazyPanel({
+  name: "Bridges",
+  group: "Network",
+  pages: ["bridges"],
+  module: "bridges",
+  load: () => import("./page.tsx"),
+});

@@ -2,12 +2,12 @@
 
 import { useAnswer } from "../../../client/dashboard/explorer/use_answer.ts";
 import type { PageProps } from "../../../client/dashboard/lazy_panel.tsx";
+import { Table } from "../../../client/dashboard/look/table.tsx";
 import { unitsOf } from "../../../client/dashboard/units.ts";
 import { useCatalog } from "../../../client/dashboard/use_catalog.ts";
 import { useQuery } from "../../../client/dashboard/use_query.ts";
 import { numberText, shortHash, spanText } from "../../../client/dashboard/words.ts";
 import { type Infer, t } from "../../../types/schema/index.ts";
-import { Table } from "./table.tsx";
 
 const counters = { epoch: t.u64, height: t.u64, activeMs: t.u64, sent: t.u64, settled: t.u64, received: t.u64 };
 const end = t.object({ bridge: t.string, state: t.string, peerChain: t.hash, ...counters });
@@ -61,7 +61,10 @@ function End({ node, end: { bridge, settled }, disputeMs, amountText }: EndProps
   const claims = useQuery(node, `bridges/queries/claimsOf?bridge=${name}&from=0`, CLAIMS.read)?.claims ?? [];
   const useEvents = (event: string) =>
     useAnswer(`${node}/v1/modules/bridges/events/${event}?where.bridge=${name}&count=${SHOWN_MAX}`, EVENTS.read, 1_000)?.events ?? [];
-  const waiting = useEvents("sent").filter(({ fields }) => fields.packet >= settled);
+  const ended = useEvents("settled");
+  // The status may be older than the events.
+  const waitingFrom = Math.max(settled, ...ended.map(({ fields }) => fields.packet + 1));
+  const waiting = useEvents("sent").filter(({ fields }) => fields.packet >= waitingFrom);
   const rowsOf = (events: Infer<typeof EVENTS>["events"]) =>
     events.map(({ fields: { packet, kind, to, asset, amount, result } }) => [
       packet,
@@ -81,7 +84,7 @@ function End({ node, end: { bridge, settled }, disputeMs, amountText }: EndProps
           ...[leaving, level, size].map((amount) => amountText(asset, amount)),
         ])}
       />
-      <Table heads={["Packet out", "Kind", "Amount", "To", "Result"]} rows={rowsOf([...waiting, ...useEvents("settled")])} />
+      <Table heads={["Packet out", "Kind", "Amount", "To", "Result"]} rows={rowsOf([...waiting, ...ended])} />
       <Table heads={["Packet in", "Kind", "Amount", "To", "Result"]} rows={rowsOf(useEvents("received"))} />
       <Table
         heads={["Claim", "Amount", "To", "Due"]}

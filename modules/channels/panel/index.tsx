@@ -2,4 +2,10 @@
 
 import { lazyPanel } from "../../../client/dashboard/lazy_panel.tsx";
 
-export const panel = lazyPanel({ name: "Channels", pages: ["channels"], module: "channels", load: () => import("./page.tsx") });
+export const panel = lazyPanel({
+  name: "Channels",
+  group: "Apps",
+  pages: ["channels"],
+  module: "channels",
+  load: () => import("./page.tsx"),
+});

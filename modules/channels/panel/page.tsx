@@ -2,6 +2,7 @@
 
 import { useState } from "preact/hooks";
 import type { PageProps } from "../../../client/dashboard/lazy_panel.tsx";
+import { Table } from "../../../client/dashboard/look/table.tsx";
 import { type Units, unitsOf } from "../../../client/dashboard/units.ts";
 import { useCatalog } from "../../../client/dashboard/use_catalog.ts";
 import { useQuery } from "../../../client/dashboard/use_query.ts";
@@ -30,24 +31,7 @@ export function Page({ node }: PageProps) {
         {countOf(status.opened, "channel")} opened, {numberText(status.live)} not yet paid out, {countOf(status.overruled, "old state")}{" "}
         overruled. The chain sees deposits and results, but no payment or price. Open one with <code>sealstone channel open</code>.
       </p>
-      <div class="wide" hidden={channels.length === 0}>
-        <table>
-          <thead>
-            <tr>
-              {HEADS.map((head) => (
-                <th key={head} scope="col">
-                  {head}
-                </th>
-              ))}
-            </tr>
-          </thead>
-          <tbody>
-            {channels.map((each) => (
-              <Row key={each.channel} channel={each} disputeMs={status.disputeMs} units={unitsOf(catalog)} />
-            ))}
-          </tbody>
-        </table>
-      </div>
+      <Table heads={HEADS} rows={channels.map((each) => cellsOf(each, status.disputeMs, unitsOf(catalog)))} />
       {next !== from && (
         <button type="button" onClick={() => setFrom(next)}>
           {next === 1 ? "First page" : "Next page"}
@@ -57,7 +41,7 @@ export function Page({ node }: PageProps) {
   );
 }
 
-function Row({ channel, disputeMs, units }: { readonly channel: Infer<typeof record>; readonly disputeMs: number; readonly units: Units }) {
+function cellsOf(channel: Infer<typeof record>, disputeMs: number, units: Units) {
   const { phase, endsAtMs } = channel;
   const closing = endsAtMs > disputeMs ? `closing, ${spanText(endsAtMs - disputeMs)} left` : "ready to settle";
   const heldBy = (role: "client" | "provider"): string => {
@@ -65,16 +49,14 @@ function Row({ channel, disputeMs, units }: { readonly channel: Infer<typeof rec
     return held.map((at) => units.amountText(channel[`asset${at}`], channel[`${role}${at}`])).join(", ") || "none";
   };
   const link = (account: string) => <a href={`#/account/${account}`}>{shortHash(account)}</a>;
-  return (
-    <tr>
-      <th scope="row">{numberText(channel.channel)}</th>
-      <td>{phase === "closing" ? closing : phase === "settled" ? "settled, to be collected" : phase}</td>
-      <td>{link(channel.client)}</td>
-      <td>{heldBy("client")}</td>
-      <td>{link(channel.provider)}</td>
-      <td>{heldBy("provider")}</td>
-      <td>{spanText(channel.periodMs)}</td>
-      <td>{phase === "offered" || phase === "open" ? "" : numberText(channel.version)}</td>
-    </tr>
-  );
+  return [
+    numberText(channel.channel),
+    phase === "closing" ? closing : phase === "settled" ? "settled, to be collected" : phase,
+    link(channel.client),
+    heldBy("client"),
+    link(channel.provider),
+    heldBy("provider"),
+    spanText(channel.periodMs),
+    phase === "offered" || phase === "open" ? undefined : numberText(channel.version),
+  ];
 }

@@ -12,10 +12,12 @@ import { channels, createClient, testnetAccount } from "../../../client/index.ts
 import { createBlstSuite } from "../../../crypto/bls_blst.ts";
 import { OWN_RUNTIME, PROJECT_ROOT } from "../../../node/command/paths.ts";
 import { openBrowser } from "../../../scripts/bench/chromium.ts";
+import { openPage } from "../../../scripts/docs/open_page.ts";
 import { nativeSuite, openChannelStore, startProvider, startTower } from "../../../scripts/entries/channels.ts";
 import { startTestnet } from "../../../scripts/entries/testnet.ts";
+import { checkLayout } from "../../../test/client/dashboard/layout.ts";
 import { runSealstone } from "../../../test/support/run_sealstone.ts";
-import { checkLayout, DESK, WAIT_MS_MAX, watchErrors } from "../../../test/testnet/dashboard_journeys.ts";
+import { DESK, WAIT_MS_MAX, watchErrors } from "../../../test/testnet/dashboard_journeys.ts";
 import { executable, hasNoBrowser } from "../../../test/testnet/example_page.ts";
 import { listen } from "../node/listener.ts";
 
@@ -139,7 +141,7 @@ t.test("channels on a validator", { skip: OWN_RUNTIME !== "node" && "real proces
     }
     await page.setViewportSize(DESK);
     await page.goto(await net.openDashboard());
-    await page.getByRole("link", { name: "Channels" }).click();
+    await openPage(page, "Channels");
     await page.getByRole("row", { name: /^\d open .* 20\.0+ USD.*10\.0+ ETH/ }).waitFor();
     await checkLayout(t, page);
     t.same(errors, []);

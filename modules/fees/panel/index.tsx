@@ -2,4 +2,4 @@
 
 import { lazyPanel } from "../../../client/dashboard/lazy_panel.tsx";
 
-export const panel = lazyPanel({ name: "Fees", pages: ["fees"], module: "fees", load: () => import("./page.tsx") });
+export const panel = lazyPanel({ name: "Fees", group: "Network", pages: ["fees"], module: "fees", load: () => import("./page.tsx") });

@@ -3,6 +3,7 @@
 import { useState } from "preact/hooks";
 import { useAnswer } from "../../../client/dashboard/explorer/use_answer.ts";
 import type { PageProps } from "../../../client/dashboard/lazy_panel.tsx";
+import { Table } from "../../../client/dashboard/look/table.tsx";
 import { Chart } from "../../../client/dashboard/overview/chart.tsx";
 import { numberText } from "../../../client/dashboard/words.ts";
 import { type ForecastResponse, type ForecastSeries, forecastRoute, WINDOW_STEPS } from "../../../types/fees/forecast.ts";
@@ -60,29 +61,15 @@ function gateText({ near: { isOn, errorRatio, mean, upperBound }, stepMs }: Fore
 }
 
 const Prices = ({ quote }: { readonly quote: FeeQuote }) => (
-  <div class="wide">
-    <table>
-      <thead>
-        <tr>
-          {["Dimension", ...Object.values(COLUMNS)].map((head) => (
-            <th key={head} scope="col">
-              {head}
-            </th>
-          ))}
-        </tr>
-      </thead>
-      <tbody>
-        {FEE_DIMENSIONS.map((dimension) => (
-          <tr key={dimension}>
-            <th scope="row">{NAMES[dimension]}</th>
-            {(Object.keys(COLUMNS) as (keyof typeof COLUMNS)[]).map((column) => (
-              <td key={column}>{column === "targets" && quote.targets[dimension] === 0 ? "none" : numberText(quote[column][dimension])}</td>
-            ))}
-          </tr>
-        ))}
-      </tbody>
-    </table>
-  </div>
+  <Table
+    heads={["Dimension", ...Object.values(COLUMNS)]}
+    rows={FEE_DIMENSIONS.map((dimension) => [
+      NAMES[dimension],
+      ...(Object.keys(COLUMNS) as (keyof typeof COLUMNS)[]).map((column) =>
+        column === "targets" && quote.targets[dimension] === 0 ? "none" : numberText(quote[column][dimension]),
+      ),
+    ])}
+  />
 );
 
 function Charts({ forecast: { history, series } }: { readonly forecast: ForecastResponse }) {

@@ -2,4 +2,4 @@
 
 import { lazyPanel } from "../../../client/dashboard/lazy_panel.tsx";
 
-export const panel = lazyPanel({ name: "Guards", pages: ["guards"], module: "guards", load: () => import("./page.tsx") });
+export const panel = lazyPanel({ name: "Guards", group: "Venue", pages: ["guards"], module: "guards", load: () => import("./page.tsx") });

@@ -1,7 +1,7 @@
 /** The paused subaccounts, and the limits of one account. All of it is one node's word. */
 
-import type { ComponentChildren } from "preact";
 import type { PageProps } from "../../../client/dashboard/lazy_panel.tsx";
+import { Table } from "../../../client/dashboard/look/table.tsx";
 import { useCatalog } from "../../../client/dashboard/use_catalog.ts";
 import { useQuery } from "../../../client/dashboard/use_query.ts";
 import { amountText, countOf, dateText, numberText, shortHash, spanText } from "../../../client/dashboard/words.ts";
@@ -115,34 +115,5 @@ function Account(props: { readonly node: string; readonly owner: string; readonl
         rows={(held?.daily ?? []).map(({ asset, grains, left }) => [money(asset, grains), money(asset, left)])}
       />
     </>
-  );
-}
-
-function Table({ heads, rows }: { readonly heads: readonly string[]; readonly rows: readonly (readonly ComponentChildren[])[] }) {
-  if (rows.length === 0) return null;
-  return (
-    <div class="wide">
-      <table>
-        <thead>
-          <tr>
-            {heads.map((head) => (
-              <th key={head} scope="col">
-                {head}
-              </th>
-            ))}
-          </tr>
-        </thead>
-        <tbody>
-          {rows.map(([name, ...cells]) => (
-            <tr key={String(name)}>
-              <th scope="row">{name}</th>
-              {cells.map((cell, at) => (
-                <td key={heads[at + 1]}>{cell}</td>
-              ))}
-            </tr>
-          ))}
-        </tbody>
-      </table>
-    </div>
   );
 }

@@ -8,9 +8,11 @@ import { libraryErrorOf } from "../../../client/ccxt/errors.ts";
 import { guards, margin, testnetAccount } from "../../../client/index.ts";
 import { commandLineOf, OWN_RUNTIME, PROJECT_ROOT } from "../../../node/command/runtimes.ts";
 import { openBrowser } from "../../../scripts/bench/chromium.ts";
+import { openPage } from "../../../scripts/docs/open_page.ts";
 import { startTestnet } from "../../../scripts/entries/testnet.ts";
+import { checkLayout } from "../../../test/client/dashboard/layout.ts";
 import { createNativeClient } from "../../../test/support/native_client.ts";
-import { checkLayout, DESK, WAIT_MS_MAX, watchErrors } from "../../../test/testnet/dashboard_journeys.ts";
+import { DESK, WAIT_MS_MAX, watchErrors } from "../../../test/testnet/dashboard_journeys.ts";
 import { executable, hasNoBrowser } from "../../../test/testnet/example_page.ts";
 import { until } from "../../margin/test/served_venue.ts";
 
@@ -78,7 +80,7 @@ async function checkPage(t, address: string): Promise<void> {
   const page = await browser.newPage();
   await page.setViewportSize(DESK);
   await page.goto(address);
-  await page.getByRole("link", { name: "Guards" }).click();
+  await openPage(page, "Guards");
   await page
     .getByRole("row", { name: /against a limit of 1(\.0+)? USD/ })
     .getByRole("link")

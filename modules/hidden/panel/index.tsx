@@ -2,4 +2,4 @@
 
 import { lazyPanel } from "../../../client/dashboard/lazy_panel.tsx";
 
-export const panel = lazyPanel({ name: "Hidden", pages: ["hidden"], module: "hidden", load: () => import("./page.tsx") });
+export const panel = lazyPanel({ name: "Hidden", group: "Trading", pages: ["hidden"], module: "hidden", load: () => import("./page.tsx") });

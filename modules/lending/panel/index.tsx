@@ -2,4 +2,10 @@
 
 import { lazyPanel } from "../../../client/dashboard/lazy_panel.tsx";
 
-export const panel = lazyPanel({ name: "Lending", pages: ["lending"], module: "lending", load: () => import("./page.tsx") });
+export const panel = lazyPanel({
+  name: "Lending",
+  group: "Trading",
+  pages: ["lending"],
+  module: "lending",
+  load: () => import("./page.tsx"),
+});

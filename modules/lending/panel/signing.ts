@@ -24,6 +24,8 @@ export interface LendingTask extends LendingAct {
   readonly seed: string;
 }
 
+const ADVICE = { subaccountNotFound: "Post collateral first.", noMarginAccount: "Post collateral first." };
+
 export async function perform({ seed, name, fields }: LendingTask, { rpc, chainId }: Pick<Node, "rpc" | "chainId">): Promise<Done> {
   const account = accountFromSeed(fromHex(seed));
   if (account === undefined) return { isDone: false, text: "A seed has 64 hex digits." };
@@ -35,6 +37,5 @@ export async function perform({ seed, name, fields }: LendingTask, { rpc, chainI
   const subaccount = Number(fields.subaccount);
   const isNew = name === "post" && !(await rpc.subaccount({ owner: account.id, number: subaccount })).ok;
   const { send } = createTrader({ rpc, chainId, account, checkpoint: "genesis" });
-  const advice = Object.fromEntries(Object.values(api.errors).map((error) => [error.name, ` ${error.advice}`]));
-  return describe(await send(isNew ? linked([openSubaccount({ subaccount }), ...slots]) : slots), advice);
+  return describe(await send(isNew ? linked([openSubaccount({ subaccount }), ...slots]) : slots), ADVICE);
 }

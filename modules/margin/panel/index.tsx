@@ -2,4 +2,10 @@
 
 import { lazyPanel } from "../../../client/dashboard/lazy_panel.tsx";
 
-export const panel = lazyPanel({ name: "Perpetuals", pages: ["perpetuals", "risk"], module: "margin", load: () => import("./page.tsx") });
+export const panel = lazyPanel({
+  name: "Perpetuals",
+  group: "Trading",
+  pages: ["perpetuals", "risk"],
+  module: "margin",
+  load: () => import("./page.tsx"),
+});

@@ -2,6 +2,7 @@
 
 import type { ComponentChildren } from "preact";
 import type { MarketInfo, TradedAsset } from "../../../client/catalog.ts";
+import { Table as BareTable } from "../../../client/dashboard/look/table.tsx";
 import { grouped } from "../../../client/dashboard/words.ts";
 import type { ContractView, StoredContract } from "../../../client/margin/views.ts";
 import { t } from "../../../types/schema/index.ts";
@@ -43,35 +44,12 @@ export function Figures({ figures }: { readonly figures: readonly (readonly [nam
   );
 }
 
-/** `heads` are separated by "|". A row keeps its position while its content changes, and so the keyboard's focus. */
+/** A table of numbers below its title. `heads` are separated by "|". */
 export function Table({ title, heads, rows }: Readonly<Record<"title" | "heads", string> & { rows: readonly ComponentChildren[][] }>) {
   return (
-    <div class="wide numbers">
+    <div class="numbers">
       <h3>{title}</h3>
-      {rows.length === 0 ? (
-        <p class="soft">None</p>
-      ) : (
-        <table aria-label={title}>
-          <thead>
-            <tr>
-              {heads.split("|").map((head) => (
-                <th key={head} scope="col">
-                  {head}
-                </th>
-              ))}
-            </tr>
-          </thead>
-          <tbody>
-            {rows.map((cells, row) => (
-              <tr key={row}>
-                {cells.map((cell, column) => (
-                  <td key={column}>{cell}</td>
-                ))}
-              </tr>
-            ))}
-          </tbody>
-        </table>
-      )}
+      {rows.length === 0 ? <p class="soft">None</p> : <BareTable label={title} heads={heads.split("|")} rows={rows} />}
     </div>
   );
 }

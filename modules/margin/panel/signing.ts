@@ -16,9 +16,8 @@ import { margin } from "../api.ts";
 import type { MarginTask, PositionQuestion } from "./tasks.ts";
 
 const ADVICE = {
-  freeTooLow: " Equity does not cover the initial margin. Deposit more, or trade less.",
-  subaccountNotFound: " Deposit first.",
-  ...Object.fromEntries(Object.values(margin.errors).map(({ name, advice }) => [name, ` ${advice}`])),
+  freeTooLow: "Equity does not cover the initial margin. Deposit more, or trade less.",
+  subaccountNotFound: "Deposit margin first.",
 };
 
 export async function provePosition({ type: _, ...key }: PositionQuestion, { call, light }: Node): Promise<Verdict<number>> {

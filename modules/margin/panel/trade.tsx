@@ -11,6 +11,7 @@ import { MARGIN_SUBACCOUNT, termsFor, triggerOf } from "../../../client/margin/t
 import type { Output } from "../../../client/margin/views.ts";
 import { InputError } from "../../../client/units.ts";
 import { heldOf, outcomeOf, type ShownBook } from "../../markets/panel/answers.ts";
+import { FirstDeposit } from "../../markets/panel/first_deposit.tsx";
 import { OrderForm } from "../../markets/panel/order_form.tsx";
 import { type Draft, type Estimate, estimateOf, outcomeText } from "../../markets/panel/order_words.ts";
 import type { Done } from "../../markets/panel/tasks.ts";
@@ -32,7 +33,7 @@ interface TradeProps {
 }
 
 const EVERY_MS = 1_000;
-export const FIRST_DEPOSIT = "10000";
+const FIRST_DEPOSIT = "10000";
 
 /** `actOf` may throw InputError, which becomes the result. */
 export async function perform(node: string, { seed, subaccount }: Omit<MarginTask, "type" | "act">, actOf: () => MarginAct): Promise<Done> {
@@ -44,6 +45,19 @@ export async function perform(node: string, { seed, subaccount }: Omit<MarginTas
     if (!(error instanceof InputError)) throw error;
     return { isDone: false, text: `${capitalized(error.message)}.` };
   }
+}
+
+/** Borrows an account from the testnet, and deposits its first margin. */
+export async function borrow(
+  node: string,
+  { market, subaccount }: Pick<FirstMarginProps, "market" | "subaccount">,
+  testnetId: string,
+): Promise<Done> {
+  const lent = await borrowTrader(testnetId);
+  if (typeof lent === "string") return { isDone: false, text: `Failed: ${lent}` };
+  const done = await perform(node, { seed: lent.seed, subaccount }, () => moveOf({ market }, "deposit", FIRST_DEPOSIT));
+  trader.set(lent);
+  return done;
 }
 
 export function Trade({ node, catalog, contract, book, draft, edit, testnetId }: TradeProps) {
@@ -66,13 +80,6 @@ export function Trade({ node, catalog, contract, book, draft, edit, testnetId }:
     who && activity.run("Sending…", () => perform(node, { seed: who.seed, subaccount }, actOf));
   const place = () =>
     order && sender(ordering)(() => ({ type: "place", order: { ...order, isReduceOnly, market: market.market, id: Date.now() } }));
-  const borrow = async (id: string): Promise<Done> => {
-    const lent = await borrowTrader(id);
-    if (typeof lent === "string") return { isDone: false, text: `Failed: ${lent}` };
-    const done = await perform(node, { seed: lent.seed, subaccount }, () => moveOf(contract, "deposit", FIRST_DEPOSIT));
-    trader.set(lent);
-    return done;
-  };
   return (
     <>
       <section class="panel trade" aria-label="Trade">
@@ -81,7 +88,11 @@ export function Trade({ node, catalog, contract, book, draft, edit, testnetId }:
             <input type="checkbox" checked={isReduceOnly} onChange={() => setReduceOnly(!isReduceOnly)} /> Reduce only
           </label>
           {who === undefined && testnetId !== undefined ? (
-            <button type="button" class="main" onClick={() => ordering.run("Funding a test account…", () => borrow(testnetId))}>
+            <button
+              type="button"
+              class="main"
+              onClick={() => ordering.run("Funding a test account…", () => borrow(node, { market, subaccount }, testnetId))}
+            >
               Use a test account
             </button>
           ) : (
@@ -91,6 +102,7 @@ export function Trade({ node, catalog, contract, book, draft, edit, testnetId }:
           )}
         </OrderForm>
         <Status done={ordering.done} more={outcome ? outcomeText(market, outcome) : undefined} />
+        {book && <FirstMargin market={market} health={health} subaccount={subaccount} testnetId={testnetId} send={sender(ordering)} />}
       </section>
       <section class="panel account" aria-labelledby="account-title">
         <AccountTitle who={who} />
@@ -118,7 +130,23 @@ export function Trade({ node, catalog, contract, book, draft, edit, testnetId }:
   );
 }
 
-export function moveOf({ market: { quote } }: Pick<Listed, "market">, type: "deposit" | "withdraw", amount: string): MarginAct {
+type FirstMarginProps = Pick<Listed, "market"> & Pick<FormsProps, "health" | "subaccount" | "send"> & Pick<TradeProps, "testnetId">;
+
+/** An account that began on another page, or with a seed, has no margin yet. `health` is also null while the node does not respond,
+ *  so this is shown only while the node sends the book. */
+export function FirstMargin({ market, health, subaccount, testnetId, send }: FirstMarginProps) {
+  if (health !== null && health?.equity !== 0) return null;
+  return (
+    <FirstDeposit
+      text={`Orders need margin in subaccount ${subaccount}.`}
+      symbol={market.quote.symbol}
+      suggested={testnetId && FIRST_DEPOSIT}
+      deposit={(amount) => send(() => moveOf({ market }, "deposit", amount))}
+    />
+  );
+}
+
+function moveOf({ market: { quote } }: Pick<Listed, "market">, type: "deposit" | "withdraw", amount: string): MarginAct {
   const grains = parseGrains(quote, amount);
   return { type, fields: type === "deposit" ? { asset: quote.asset, grains } : { grains } };
 }

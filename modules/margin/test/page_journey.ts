@@ -3,7 +3,9 @@
 import type { Page } from "playwright-core";
 import type { Test } from "tap";
 import { openBrowser } from "../../../scripts/bench/chromium.ts";
-import { checkLayout, DESK, lieAbout, WAIT_MS_MAX, watchErrors } from "../../../test/testnet/dashboard_journeys.ts";
+import { openPage } from "../../../scripts/docs/open_page.ts";
+import { checkLayout } from "../../../test/client/dashboard/layout.ts";
+import { DESK, lieAbout, WAIT_MS_MAX, watchErrors } from "../../../test/testnet/dashboard_journeys.ts";
 import { executable } from "../../../test/testnet/example_page.ts";
 
 /** A market maker quotes BTC-PERP around 50,000 meanwhile. */
@@ -14,7 +16,7 @@ export async function checkPages(t: Test, address: string): Promise<void> {
   const page = await browser.newPage();
   await page.setViewportSize(DESK);
   await page.goto(address);
-  await page.getByRole("link", { name: "Perpetuals" }).click();
+  await openPage(page, "Perpetuals");
   await page.getByRole("heading", { name: /^BTC-PERP 50,\d00\.0$/ }).waitFor();
   await trade(t, page);
   await checkLayout(t, page);
@@ -41,7 +43,25 @@ export async function checkPages(t: Test, address: string): Promise<void> {
   await page.getByRole("link", { name: "BTC-PERP" }).click();
   await page.getByRole("button", { name: "Close BTC-PERP" }).click();
   await page.getByRole("table", { name: "Positions" }).waitFor({ state: "detached" });
+  await tradeWithoutMargin(t, page);
   t.same(errors, []);
+}
+
+/** An account that was borrowed on another page is in the state of this unused subaccount. */
+async function tradeWithoutMargin(t: Test, page: Page): Promise<void> {
+  const button = (name: string) => page.getByRole("button", { name });
+  await page.getByLabel("Subaccount").fill("2");
+  await page.getByLabel("Size (BTC)").fill("0.01");
+  await page.getByText("Orders need margin in subaccount 2.").waitFor();
+  await button("Buy BTC-PERP").click();
+  t.match(await page.locator(".trade .failed").textContent(), "Failed: subaccount not found. Deposit margin first.");
+  await checkLayout(t, page);
+  await page.getByLabel("First deposit (USD)").fill("500");
+  await button("Deposit USD").click();
+  await page.locator(".first-deposit").waitFor({ state: "detached" });
+  await button("Buy BTC-PERP").click();
+  await button("Close BTC-PERP").click();
+  await page.getByRole("table", { name: "Positions" }).waitFor({ state: "detached" });
 }
 
 async function trade(t: Test, page: Page): Promise<void> {

@@ -5,6 +5,7 @@ import { integerOf, objectOf } from "../../../client/json.ts";
 
 export const panel = lazyPanel({
   name: "Markets",
+  group: "Trading",
   pages: ["markets"],
   module: "markets",
   load: () => import("./market.tsx"),

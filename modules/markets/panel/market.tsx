@@ -23,10 +23,13 @@ const BOOK_EVERY_MS = 500;
 /** More levels than the table shows, for the cost of a large order. */
 const DEPTH = 100;
 
+/** Perpetuals and options have their own pages. */
+const spotMarketsOf = ({ markets }: Catalog) => markets.filter(({ isContract }) => !isContract);
+
 export function Page({ feed, node, route: { name } }: PageProps) {
   const catalog = useCatalog(node);
   if (catalog === undefined) return <Nothing answer={undefined} what="markets" />;
-  const spot = catalog.markets.filter(({ isContract }) => !isContract);
+  const spot = spotMarketsOf(catalog);
   const market = name === "" ? spot[0] : spot.find((each) => String(each.market) === name);
   if (market !== undefined) return <Market key={market.market} feed={feed} node={node} catalog={catalog} market={market} />;
   if (spot.length > 0) return <Nothing answer={null} what="such market" />;
@@ -76,7 +79,8 @@ function Market({ feed, node, catalog, market }: MarketProps & { readonly feed: 
   );
 }
 
-function Head({ node, catalog: { markets }, market }: MarketProps) {
+function Head({ node, catalog, market }: MarketProps) {
+  const markets = spotMarketsOf(catalog);
   const ticker = useAnswer(`${node}/v1/markets/${market.market}/ticker`, tickerOf, TICKER_EVERY_MS);
   const price = (ticks: number | null | undefined): string => (typeof ticks === "number" ? priceText(market, ticks) : "–");
   const figures = [

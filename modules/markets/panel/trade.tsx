@@ -11,6 +11,7 @@ import { capitalized, shortHash } from "../../../client/dashboard/words.ts";
 import { InputError } from "../../../client/units.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import { heldOf, outcomeOf, type ShownBook } from "./answers.ts";
+import { FirstDeposit } from "./first_deposit.tsx";
 import { OrderForm } from "./order_form.tsx";
 import { type Draft, estimateOf, outcomeText } from "./order_words.ts";
 import { Own } from "./own.tsx";
@@ -77,6 +78,7 @@ export function Trade({ node, catalog, market, book, draft, edit, testnetId }: T
   };
   const send = (doing: string, action: Act): void => funding.run(doing, () => act(node, action));
   const borrow = (id: string): void => ordering.run("Funding a test account…", () => startWithTestAccount(node, market, id));
+  const paid = draft.side === "buy" ? "quote" : "base";
   return (
     <>
       <section class="panel trade" aria-label="Trade">
@@ -92,6 +94,16 @@ export function Trade({ node, catalog, market, book, draft, edit, testnetId }: T
           )}
         </OrderForm>
         <Status done={ordering.done} more={outcome ? outcomeText(market, outcome) : undefined} />
+        {held === null && who && book && (
+          <FirstDeposit
+            text="Spot orders need a trading balance."
+            symbol={market[paid].symbol}
+            suggested={testnetId && FIRST_DEPOSIT[paid]}
+            deposit={(amount) =>
+              ordering.run("Sending…", () => moveFunds(node, { type: "deposit", seed: who.seed, asset: market[paid], amount }))
+            }
+          />
+        )}
       </section>
       <section class="panel account" aria-labelledby="account-title">
         <AccountTitle who={who} />

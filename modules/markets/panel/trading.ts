@@ -11,10 +11,13 @@ import { tryFromHex } from "../../../types/bytes.ts";
 import type { ChainId } from "../../../types/ids.ts";
 import type { Act, Done } from "./tasks.ts";
 
-const ADVICE: Readonly<Record<string, string>> = {
-  freeTooLow: " Deposit more, or cancel an order.",
-  subaccountExists: " The node was behind; deposit again.",
-  subaccountNotFound: " Deposit first.",
+/** By the name of a result code. */
+export type Advice = Readonly<Record<string, string>>;
+
+const ADVICE: Advice = {
+  freeTooLow: "Deposit more, or cancel an order.",
+  subaccountExists: "The node was behind; send it again.",
+  subaccountNotFound: "Deposit first.",
 };
 
 export async function perform(act: Act, { rpc, chainId }: { readonly rpc: Rpc; readonly chainId: ChainId }): Promise<Done> {
@@ -46,8 +49,8 @@ export async function perform(act: Act, { rpc, chainId }: { readonly rpc: Rpc; r
 const describeFailure = (failure: RpcFailure): string =>
   failure.type === "refused" ? `${failure.message}; ${failure.advice}` : "the node does not respond.";
 
-/** `advice` is by the name of a result code, and starts with a space. */
-export function describe(result: TradeResult, advice = ADVICE): Done {
+/** A page's `own` advice comes before the node's, which is written for programs: the pages open a subaccount with its first deposit. */
+export function describe(result: TradeResult, own: Advice = {}): Done {
   const failed = (text: string): Done => ({ isDone: false, text });
   if (result.type === "notSent") return failed(`Not sent: ${spelledOut(result.reason)}.`);
   if (result.type !== "executed" && typeof result.mayHappenUntil === "number")
@@ -57,5 +60,6 @@ export function describe(result: TradeResult, advice = ADVICE): Done {
   const { height, code, codeName, operationCodes, operationCodeNames } = result.status;
   if (code === 0) return { isDone: true, text: `Accepted in block ${height}.` };
   const operations = operationCodes.map((each, position) => ({ code: each, codeName: operationCodeNames[position] }));
-  return failed(`${resultText({ code, codeName, operations })}.${advice[operations.find(isCause)?.codeName ?? ""] ?? ""}`);
+  const advice = new Map(Object.entries({ ...ADVICE, ...own })).get(operations.find(isCause)?.codeName ?? "") ?? result.status.advice;
+  return failed(`${resultText({ code, codeName, operations })}. ${advice ?? ""}`.trimEnd());
 }

@@ -3,7 +3,9 @@
 import type { Page } from "playwright-core";
 import type { Test } from "tap";
 import { openBrowser } from "../../../scripts/bench/chromium.ts";
-import { checkLayout, DESK, lieAbout, WAIT_MS_MAX, watchErrors } from "../../../test/testnet/dashboard_journeys.ts";
+import { openPage } from "../../../scripts/docs/open_page.ts";
+import { checkLayout } from "../../../test/client/dashboard/layout.ts";
+import { DESK, lieAbout, WAIT_MS_MAX, watchErrors } from "../../../test/testnet/dashboard_journeys.ts";
 import { executable } from "../../../test/testnet/example_page.ts";
 
 /** Collects the texts that the page draws on canvases. */
@@ -122,7 +124,7 @@ async function checkReceipt(t: Test, page: Page): Promise<void> {
 
 /** The node reports other prices for the account's trades. */
 async function checkOwnSeed(t: Test, page: Page, seed: string): Promise<void> {
-  await page.getByRole("link", { name: "Markets" }).click();
+  await openPage(page, "Markets");
   await page.getByRole("button", { name: "Forget the key" }).click();
   await lieAbout(page, /\/fills\?count/, ['"price":', '"price":1']);
   await page.getByLabel("Seed of your account").fill("abc");

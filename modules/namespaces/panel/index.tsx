@@ -2,4 +2,10 @@
 
 import { lazyPanel } from "../../../client/dashboard/lazy_panel.tsx";
 
-export const panel = lazyPanel({ name: "Namespaces", pages: ["namespaces"], module: "namespaces", load: () => import("./page.tsx") });
+export const panel = lazyPanel({
+  name: "Namespaces",
+  group: "Apps",
+  pages: ["namespaces"],
+  module: "namespaces",
+  load: () => import("./page.tsx"),
+});

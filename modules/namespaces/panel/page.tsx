@@ -3,6 +3,7 @@
 import { useState } from "preact/hooks";
 import { useAnswer } from "../../../client/dashboard/explorer/use_answer.ts";
 import type { PageProps } from "../../../client/dashboard/lazy_panel.tsx";
+import { Table } from "../../../client/dashboard/look/table.tsx";
 import { bytesText, momentText, numberText, shortHash } from "../../../client/dashboard/words.ts";
 import { toHex } from "../../../types/bytes.ts";
 import { t } from "../../../types/schema/index.ts";
@@ -35,26 +36,19 @@ export function Page({ node }: PageProps) {
           Logs that the chain orders for rollups, as this node reports them. <code>sealstone namespace follow</code> verifies them.
           {shown === undefined && " None is open yet."}
         </p>
-        <div class="wide" hidden={shown === undefined}>
-          <table>
-            <Head names={["Namespace", "Entries", "Last block", "Writer", "Head"]} />
-            <tbody>
-              {page.entries.map(({ key: { name }, value }) => (
-                <tr key={name}>
-                  <th scope="row">
-                    <button type="button" aria-pressed={name === shown?.key.name} onClick={() => setChosen(name)}>
-                      {name}
-                    </button>
-                  </th>
-                  <td>{numberText(value.count)}</td>
-                  <td>{blockLink(value.lastHeight)}</td>
-                  <td>{/^0+$/.test(value.writer) ? "anybody" : accountLink(value.writer)}</td>
-                  <td>{shortHash(value.head)}</td>
-                </tr>
-              ))}
-            </tbody>
-          </table>
-        </div>
+        <Table
+          heads={["Namespace", "Entries", "Last block", "Writer", "Head"]}
+          keys={page.entries.map(({ key }) => key.name)}
+          rows={page.entries.map(({ key: { name }, value }) => [
+            <button key="name" type="button" aria-pressed={name === shown?.key.name} onClick={() => setChosen(name)}>
+              {name}
+            </button>,
+            numberText(value.count),
+            blockLink(value.lastHeight),
+            /^0+$/.test(value.writer) ? "anybody" : accountLink(value.writer),
+            shortHash(value.head),
+          ])}
+        />
         {(page.next !== null || after !== undefined) && (
           <button type="button" onClick={() => setAfter(page.next ?? undefined)}>
             {page.next === null ? "First page" : "Next page"}
@@ -74,44 +68,26 @@ function Entries({ base, name, count }: { readonly base: string; readonly name: 
   // The address changes with each new entry, and the rows stay until its response is there.
   const [last] = useState<{ entries: typeof answer }>({ entries: undefined });
   if (answer !== undefined) last.entries = answer;
+  const newest = last.entries?.toReversed() ?? [];
   return (
     <section class="panel">
       <h2>Newest entries of {name}</h2>
       {count === 0 && <p>It has none yet.</p>}
       {last.entries === null && <p>This node does not have them. It may have pruned them, or keep no history.</p>}
-      <div class="wide" hidden={!last.entries}>
-        <table>
-          <Head names={["Entry", "Block", "Time", "Sender", "Bundle", "Size", "Data"]} />
-          <tbody>
-            {last.entries?.toReversed().map(({ index, height, timeMs, sender, bundleHash, data }) => (
-              <tr key={index}>
-                <th scope="row">{numberText(index)}</th>
-                <td>{blockLink(height)}</td>
-                <td>{momentText(timeMs)}</td>
-                <td>{accountLink(sender)}</td>
-                <td>{shortHash(bundleHash)}</td>
-                <td>{data && bytesText(data.length)}</td>
-                <td>{data && <code>{previewOf(data)}</code>}</td>
-              </tr>
-            ))}
-          </tbody>
-        </table>
-      </div>
+      <Table
+        heads={["Entry", "Block", "Time", "Sender", "Bundle", "Size", "Data"]}
+        keys={newest.map(({ index }) => index)}
+        rows={newest.map(({ index, height, timeMs, sender, bundleHash, data }) => [
+          numberText(index),
+          blockLink(height),
+          momentText(timeMs),
+          accountLink(sender),
+          shortHash(bundleHash),
+          data && bytesText(data.length),
+          data && <code key="data">{previewOf(data)}</code>,
+        ])}
+      />
     </section>
-  );
-}
-
-function Head({ names }: { readonly names: readonly string[] }) {
-  return (
-    <thead>
-      <tr>
-        {names.map((name) => (
-          <th key={name} scope="col">
-            {name}
-          </th>
-        ))}
-      </tr>
-    </thead>
   );
 }
 

@@ -2,4 +2,10 @@
 
 import { lazyPanel } from "../../../client/dashboard/lazy_panel.tsx";
 
-export const panel = lazyPanel({ name: "Options", pages: ["options"], module: "options", load: () => import("./page.tsx") });
+export const panel = lazyPanel({
+  name: "Options",
+  group: "Trading",
+  pages: ["options"],
+  module: "options",
+  load: () => import("./page.tsx"),
+});

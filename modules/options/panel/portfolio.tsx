@@ -71,11 +71,7 @@ export function Portfolio({ node, catalog, own, subaccount, choose, send }: Port
         </label>
       </div>
       {owner && stored && <Holdings catalog={catalog} id={{ owner, subaccount }} stored={stored} />}
-      {stored === null && (
-        <p class="soft">
-          Subaccount {subaccount} holds no margin. Deposit on the page of <a href="#/perpetuals">perpetuals</a>.
-        </p>
-      )}
+      {stored === null && <p class="soft">Subaccount {subaccount} holds no margin.</p>}
       {orders.length > 0 && <Table title="Orders" heads="Order|Limit|Action" rows={orders} />}
     </>
   );

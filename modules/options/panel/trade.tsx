@@ -4,18 +4,19 @@ import { useEffect, useState } from "preact/hooks";
 import { type Catalog, formatPrice, type MarketInfo } from "../../../client/catalog.ts";
 import { useAnswer } from "../../../client/dashboard/explorer/use_answer.ts";
 import { useStore } from "../../../client/dashboard/store.ts";
+import { useQuery } from "../../../client/dashboard/use_query.ts";
 import { capitalized } from "../../../client/dashboard/words.ts";
 import { MARGIN_SUBACCOUNT, termsFor } from "../../../client/margin/terms.ts";
 import { formatPercent } from "../../../client/units.ts";
+import { readHealth } from "../../margin/panel/shown.tsx";
 import type { MarginAct } from "../../margin/panel/tasks.ts";
-import { FIRST_DEPOSIT, moveOf, perform } from "../../margin/panel/trade.tsx";
+import { borrow, FirstMargin, perform } from "../../margin/panel/trade.tsx";
 import { bookOf, outcomeOf } from "../../markets/panel/answers.ts";
 import { Book } from "../../markets/panel/book.tsx";
 import { OrderForm } from "../../markets/panel/order_form.tsx";
 import { type Draft, type Estimate, estimateOf, outcomeText } from "../../markets/panel/order_words.ts";
-import type { Done } from "../../markets/panel/tasks.ts";
 import { AccountTitle, SeedForm, Status, useActivity } from "../../markets/panel/trade.tsx";
-import { borrowTrader, restoreTrader, trader } from "../../markets/panel/trader.ts";
+import { restoreTrader, trader } from "../../markets/panel/trader.ts";
 import { Portfolio } from "./portfolio.tsx";
 
 interface TradeProps {
@@ -28,14 +29,6 @@ interface TradeProps {
 
 const EVERY_MS = 1_000;
 const EMPTY: Draft = { side: "buy", mode: "market", size: "", price: "" };
-
-async function borrow(node: string, market: MarketInfo, testnetId: string): Promise<Done> {
-  const lent = await borrowTrader(testnetId);
-  if (typeof lent === "string") return { isDone: false, text: `Failed: ${lent}` };
-  const done = await perform(node, { seed: lent.seed, subaccount: MARGIN_SUBACCOUNT }, () => moveOf({ market }, "deposit", FIRST_DEPOSIT));
-  trader.set(lent);
-  return done;
-}
 
 export function Trade({ node, catalog, market, testnetId }: TradeProps) {
   const who = useStore(trader);
@@ -76,11 +69,9 @@ function Order({ node, market, testnetId, subaccount }: Omit<TradeProps, "catalo
   const outcome = useAnswer(path, outcomeOf, EVERY_MS);
   const estimate = withFeeRule(market, estimateOf(termsFor(market, { reduceOnly: isReduceOnly }), draft, { book }));
   const { order } = estimate;
-  const place = (): void => {
-    if (who === undefined || order === undefined) return;
-    const act: MarginAct = { type: "place", order: { ...order, isReduceOnly, market: market.market, id: Date.now() } };
-    ordering.run("Sending…", () => perform(node, { seed: who.seed, subaccount }, () => act));
-  };
+  const health = useQuery(node, who && `margin/queries/health?owner=${who.account}&subaccount=${subaccount}`, readHealth);
+  const send = (actOf: () => MarginAct) => who && ordering.run("Sending…", () => perform(node, { seed: who.seed, subaccount }, actOf));
+  const place = () => order && send(() => ({ type: "place", order: { ...order, isReduceOnly, market: market.market, id: Date.now() } }));
   return (
     <>
       <Book market={market} book={book} choosePrice={choosePrice} />
@@ -93,7 +84,7 @@ function Order({ node, market, testnetId, subaccount }: Omit<TradeProps, "catalo
             <button
               type="button"
               class="main"
-              onClick={() => ordering.run("Funding a test account…", () => borrow(node, market, testnetId))}
+              onClick={() => ordering.run("Funding a test account…", () => borrow(node, { market, subaccount }, testnetId))}
             >
               Use a test account
             </button>
@@ -104,6 +95,7 @@ function Order({ node, market, testnetId, subaccount }: Omit<TradeProps, "catalo
           )}
         </OrderForm>
         <Status done={ordering.done} more={outcome ? outcomeText(market, outcome) : undefined} />
+        {book && <FirstMargin market={market} health={health} subaccount={subaccount} testnetId={testnetId} send={send} />}
       </section>
     </>
   );

@@ -2,7 +2,9 @@
 
 import type { Test } from "tap";
 import { openBrowser } from "../../../scripts/bench/chromium.ts";
-import { checkLayout, DESK, WAIT_MS_MAX, watchErrors } from "../../../test/testnet/dashboard_journeys.ts";
+import { openPage } from "../../../scripts/docs/open_page.ts";
+import { checkLayout } from "../../../test/client/dashboard/layout.ts";
+import { DESK, WAIT_MS_MAX, watchErrors } from "../../../test/testnet/dashboard_journeys.ts";
 import { executable } from "../../../test/testnet/example_page.ts";
 
 /** `call` is quoted at 1,200 and 1,900, and `account` holds one of it. */
@@ -14,7 +16,7 @@ export async function checkPage(t: Test, address: string, { call, account }: Rea
   const table = (name: string) => page.getByRole("table", { name });
   await page.setViewportSize(DESK);
   await page.goto(address);
-  await page.getByRole("link", { name: "Options" }).click();
+  await openPage(page, "Options");
   t.match(await table("Option chain").textContent(), /50,000\.060\.00%1,200\.01,\d{3}\.\d1,900\.00\.5\d/);
   await page.getByLabel("Account to look at").fill(account);
   await table("Positions")
@@ -31,7 +33,7 @@ export async function checkPage(t: Test, address: string, { call, account }: Rea
   await checkLayout(t, page);
   t.notMatch(await page.locator("main").ariaSnapshot(), /\b(tick|lot|grain)s?\b|asset \d|market \d/i);
   await page.setViewportSize(DESK);
-  await page.getByRole("link", { name: "Perpetuals", exact: true }).click();
+  await openPage(page, "Perpetuals");
   await page.getByRole("heading", { name: /^BTC-PERP/ }).waitFor();
   await page.getByText("Maintenance margin").nth(1).waitFor();
   t.same(errors, []);

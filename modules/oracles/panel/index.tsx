@@ -2,4 +2,4 @@
 
 import { lazyPanel } from "../../../client/dashboard/lazy_panel.tsx";
 
-export const panel = lazyPanel({ name: "Feeds", pages: ["feeds"], module: "oracles", load: () => import("./page.tsx") });
+export const panel = lazyPanel({ name: "Feeds", group: "Venue", pages: ["feeds"], module: "oracles", load: () => import("./page.tsx") });

@@ -1,6 +1,7 @@
 /** The price feeds with their indices, and the reporters of one of them. All of it is one node's word. */
 
 import type { PageProps } from "../../../client/dashboard/lazy_panel.tsx";
+import { Table } from "../../../client/dashboard/look/table.tsx";
 import { useQuery } from "../../../client/dashboard/use_query.ts";
 import { amountText, shortHash, spanText } from "../../../client/dashboard/words.ts";
 import { type Infer, t } from "../../../types/schema/index.ts";
@@ -29,7 +30,7 @@ export function Page({ node, route }: PageProps) {
         ) : (
           <Table
             heads={["Feed", "Index", "Status", "Age", "Reporters", "Jump limit"]}
-            rows={feeds.map((each) => feedRowOf(each, timeMs))}
+            rows={feeds.map((each) => cellsOf(feedRowOf(each, timeMs)))}
           />
         )}
       </section>
@@ -38,7 +39,7 @@ export function Page({ node, route }: PageProps) {
           <h2>Reporters of {chosen.symbol}</h2>
           <Table
             heads={["Reporter", "Price", "From the median", "Age"]}
-            rows={chosen.reporters.map((each) => reporterRowOf(each, chosen, timeMs))}
+            rows={chosen.reporters.map((each) => cellsOf(reporterRowOf(each, chosen, timeMs)))}
           />
         </section>
       )}
@@ -71,34 +72,13 @@ function reporterRowOf({ reporter: id, price, timeMs: atMs }: Infer<typeof repor
   return { name: shortHash(id), link: `account/${id}`, isBad: Math.abs(percent ?? 0) > 5 || timeMs - atMs > 5_000, cells };
 }
 
-function Table({ heads, rows }: { readonly heads: readonly string[]; readonly rows: readonly Row[] }) {
-  return (
-    <div class="wide">
-      <table>
-        <thead>
-          <tr>
-            {heads.map((head) => (
-              <th key={head} scope="col">
-                {head}
-              </th>
-            ))}
-          </tr>
-        </thead>
-        <tbody>
-          {rows.map(({ name, link, isBad, cells }) => (
-            <tr key={link}>
-              <th scope="row">
-                <a href={`#/${link}`}>{name}</a>
-              </th>
-              {cells.map((cell, at) => (
-                <td key={heads[at + 1]} class={isBad ? "warn" : undefined}>
-                  {cell}
-                </td>
-              ))}
-            </tr>
-          ))}
-        </tbody>
-      </table>
-    </div>
-  );
-}
+const cellsOf = ({ name, link, isBad, cells }: Row) => [
+  <a key="name" href={`#/${link}`}>
+    {name}
+  </a>,
+  ...cells.map((cell, at) => (
+    <span key={at} class={isBad ? "warn" : undefined}>
+      {cell}
+    </span>
+  )),
+];

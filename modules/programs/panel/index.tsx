@@ -2,4 +2,10 @@
 
 import { lazyPanel } from "../../../client/dashboard/lazy_panel.tsx";
 
-export const panel = lazyPanel({ name: "Programs", pages: ["programs"], module: "programs", load: () => import("./page.tsx") });
+export const panel = lazyPanel({
+  name: "Programs",
+  group: "Apps",
+  pages: ["programs"],
+  module: "programs",
+  load: () => import("./page.tsx"),
+});

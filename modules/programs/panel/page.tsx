@@ -3,8 +3,9 @@
 import { useState } from "preact/hooks";
 import { useAnswer } from "../../../client/dashboard/explorer/use_answer.ts";
 import type { PageProps } from "../../../client/dashboard/lazy_panel.tsx";
+import { Table } from "../../../client/dashboard/look/table.tsx";
 import { useQuery } from "../../../client/dashboard/use_query.ts";
-import { dateText, momentText, numberText, shortHash } from "../../../client/dashboard/words.ts";
+import { momentText, numberText, shortHash } from "../../../client/dashboard/words.ts";
 import { type MethodDescription, type NamedAsset, parseMethods } from "../../../types/programs/arguments.ts";
 import { BUCKET_FUEL, RESERVED_METHODS } from "../../../types/programs/limits.ts";
 import { t } from "../../../types/schema/index.ts";
@@ -25,7 +26,7 @@ const YEAR_MS = 365 * 86_400_000;
 
 const accountLink = (account: string) => <a href={`#/account/${account}`}>{shortHash(account)}</a>;
 const timerText = (timerMs: number): string =>
-  timerMs === 0 ? "none" : timerMs > Date.now() + 100 * YEAR_MS ? "in over 100 years" : dateText(timerMs);
+  timerMs === 0 ? "none" : timerMs > Date.now() + 100 * YEAR_MS ? "in over 100 years" : new Date(timerMs).toLocaleString();
 
 export function Page({ node }: PageProps) {
   const [after, setAfter] = useState<string | undefined>(undefined);
@@ -44,27 +45,20 @@ export function Page({ node }: PageProps) {
           {numberText(status.timers)}. The fuel bucket is {Math.floor((100 * status.fuel) / BUCKET_FUEL.calls)} % full.{" "}
           {status.isOpen ? "Anybody" : "Only listed accounts"} may run <code>sealstone program deploy</code>.
         </p>
-        <div class="wide" hidden={shown === undefined}>
-          <table>
-            <Head names={["Program", "Account", "Code", "Deployed by", "Cells", "Timer"]} />
-            <tbody>
-              {page.entries.map(({ key: { program }, value }) => (
-                <tr key={program}>
-                  <th scope="row">
-                    <button type="button" aria-pressed={program === shown?.key.program} onClick={() => setChosen(program)}>
-                      {value.name}
-                    </button>
-                  </th>
-                  <td>{accountLink(program)}</td>
-                  <td>{shortHash(value.code)}</td>
-                  <td>{accountLink(value.deployer)}</td>
-                  <td>{numberText(value.cells)}</td>
-                  <td>{timerText(value.timerMs)}</td>
-                </tr>
-              ))}
-            </tbody>
-          </table>
-        </div>
+        <Table
+          heads={["Program", "Account", "Code", "Deployed by", "Cells", "Timer"]}
+          keys={page.entries.map(({ key }) => key.program)}
+          rows={page.entries.map(({ key: { program }, value }) => [
+            <button key="name" type="button" aria-pressed={program === shown?.key.program} onClick={() => setChosen(program)}>
+              {value.name}
+            </button>,
+            accountLink(program),
+            shortHash(value.code),
+            accountLink(value.deployer),
+            numberText(value.cells),
+            timerText(value.timerMs),
+          ])}
+        />
         {(page.next !== null || after !== undefined) && (
           <button type="button" onClick={() => setAfter(page.next ?? undefined)}>
             {page.next === null ? "First page" : "Next page"}
@@ -103,44 +97,26 @@ function Calls(props: {
   readonly assets: readonly NamedAsset[];
 }) {
   const calls = useAnswer(props.url, CALLS.read, EVERY_MS);
+  const events = calls?.events ?? [];
   return (
     <section class="panel">
       <h2>Newest calls</h2>
       {calls === null && <p>This node keeps no events.</p>}
       {calls?.events.length === 0 && <p>None has succeeded yet.</p>}
-      <div class="wide" hidden={!calls?.events.length}>
-        <table>
-          <Head names={["Block", "Time", "Caller", "Method", "Fuel", "Result"]} />
-          <tbody>
-            {calls?.events.map(({ height, index, timeMs, fields }) => (
-              <tr key={`${height} ${index}`}>
-                <th scope="row">
-                  <a href={`#/block/${height}`}>{numberText(height)}</a>
-                </th>
-                <td>{momentText(timeMs)}</td>
-                <td>{accountLink(fields.caller)}</td>
-                <td>{fields.method}</td>
-                <td>{numberText(fields.fuelUsed)}</td>
-                <td>{resultText(props.described.get(fields.method), fields.output, props.assets)}</td>
-              </tr>
-            ))}
-          </tbody>
-        </table>
-      </div>
+      <Table
+        heads={["Block", "Time", "Caller", "Method", "Fuel", "Result"]}
+        keys={events.map(({ height, index }) => `${height} ${index}`)}
+        rows={events.map(({ height, timeMs, fields }) => [
+          <a key="block" href={`#/block/${height}`}>
+            {numberText(height)}
+          </a>,
+          momentText(timeMs),
+          accountLink(fields.caller),
+          fields.method,
+          numberText(fields.fuelUsed),
+          resultText(props.described.get(fields.method), fields.output, props.assets),
+        ])}
+      />
     </section>
-  );
-}
-
-function Head({ names }: { readonly names: readonly string[] }) {
-  return (
-    <thead>
-      <tr>
-        {names.map((name) => (
-          <th key={name} scope="col">
-            {name}
-          </th>
-        ))}
-      </tr>
-    </thead>
   );
 }

@@ -54,16 +54,14 @@ export function Trial({ base, program, method, description, assets }: Props) {
   }
 
   return (
-    <form onSubmit={submit}>
-      <p>
-        <button type="submit">Try {method}</button>{" "}
-        {fields.map(({ name, type }) => (
-          <label key={name}>
-            {name} <input name={`$${name}`} placeholder={type} />{" "}
-          </label>
-        ))}
-        <output>{outcomeText()}</output>
-      </p>
+    <form class="fields" onSubmit={submit}>
+      {fields.map(({ name, type }) => (
+        <label key={name}>
+          {name} <input name={`$${name}`} placeholder={type} />
+        </label>
+      ))}
+      <button type="submit">Try {method}</button>
+      <output>{outcomeText()}</output>
     </form>
   );
 }

@@ -2,4 +2,10 @@
 
 import { lazyPanel } from "../../../client/dashboard/lazy_panel.tsx";
 
-export const panel = lazyPanel({ name: "Cold storage", pages: ["cold"], module: "rent", load: () => import("./page.tsx") });
+export const panel = lazyPanel({
+  name: "Cold storage",
+  group: "Network",
+  pages: ["cold"],
+  module: "rent",
+  load: () => import("./page.tsx"),
+});

@@ -1,7 +1,9 @@
 /** How much of the state is hot and cold, the latest evictions and revivals, and the cold money of one id. All of it is one node's word. */
 
+import { type Fact, Facts } from "../../../client/dashboard/explorer/facts.tsx";
 import { useAnswer } from "../../../client/dashboard/explorer/use_answer.ts";
 import type { PageProps } from "../../../client/dashboard/lazy_panel.tsx";
+import { Table } from "../../../client/dashboard/look/table.tsx";
 import { unitsOf } from "../../../client/dashboard/units.ts";
 import { useCatalog } from "../../../client/dashboard/use_catalog.ts";
 import { useQuery } from "../../../client/dashboard/use_query.ts";
@@ -27,7 +29,7 @@ export function Page({ node, route }: PageProps) {
   if (read === undefined || read === null) return <p role="status">{read === null ? "The node does not respond." : "Loading…"}</p>;
   const moneyText = ({ asset, amount }: { readonly asset: number; readonly amount: bigint }): string =>
     catalog === undefined ? "…" : unitsOf(catalog).amountText(asset, amount);
-  const facts = [
+  const facts: readonly Fact[] = [
     ["Day", `${numberText(read.today)} (a day lasts ${read.dayMs < 1_000 ? `${read.dayMs} ms` : spanText(read.dayMs)})`],
     ["Open accounts", numberText(read.hot)],
     [
@@ -40,18 +42,21 @@ export function Page({ node, route }: PageProps) {
     <>
       <section class="panel">
         <h1>Cold storage</h1>
-        <Rows rows={facts} />
+        <Facts facts={facts} />
       </section>
       <section class="panel">
         <h2>Cold money of an account</h2>
         <input aria-label="Account" placeholder="64 hex digits" size={40} defaultValue={account} onInput={openAccount} />
         {found && <p role="status">{found.next === 0 ? countOf(found.leaves.length, "cold amount") : "The first cold amounts"}</p>}
-        <Rows rows={(found?.leaves ?? []).map((leaf) => [moneyText(leaf), `segment ${leaf.segment}`])} />
+        <Table heads={["Amount", "Segment"]} rows={(found?.leaves ?? []).map((leaf) => [moneyText(leaf), leaf.segment])} />
       </section>
       <section class="panel">
         <h2>Latest revivals</h2>
         {revived.length === 0 && <p role="status">None that this node knows.</p>}
-        <Rows rows={revived.map(({ timeMs, fields }) => [shortHash(fields.account), moneyText(fields), momentText(timeMs)])} />
+        <Table
+          heads={["Account", "Amount", "Time"]}
+          rows={revived.map(({ timeMs, fields }) => [shortHash(fields.account), moneyText(fields), momentText(timeMs)])}
+        />
       </section>
     </>
   );
@@ -60,21 +65,4 @@ export function Page({ node, route }: PageProps) {
 function openAccount({ currentTarget }: { readonly currentTarget: HTMLInputElement }): void {
   const id = currentTarget.value.trim().toLowerCase().replace(/^0x/, "");
   globalThis.location.hash = ID.test(id) ? `#/cold/${id}` : "#/cold";
-}
-
-function Rows({ rows }: { readonly rows: readonly (readonly string[])[] }) {
-  return (
-    <table>
-      <tbody>
-        {rows.map(([name, ...cells]) => (
-          <tr key={`${name} ${cells.join()}`}>
-            <th scope="row">{name}</th>
-            {cells.map((cell) => (
-              <td key={cell}>{cell}</td>
-            ))}
-          </tr>
-        ))}
-      </tbody>
-    </table>
-  );
 }

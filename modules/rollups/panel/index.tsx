@@ -2,4 +2,4 @@
 
 import { lazyPanel } from "../../../client/dashboard/lazy_panel.tsx";
 
-export const panel = lazyPanel({ name: "Rollups", pages: ["rollups"], module: "rollups", load: () => import("./page.tsx") });
+export const panel = lazyPanel({ name: "Rollups", group: "Apps", pages: ["rollups"], module: "rollups", load: () => import("./page.tsx") });

@@ -2,4 +2,10 @@
 
 import { lazyPanel } from "../../../client/dashboard/lazy_panel.tsx";
 
-export const panel = lazyPanel({ name: "Settlement", pages: ["settlement"], module: "settlement", load: () => import("./page.tsx") });
+export const panel = lazyPanel({
+  name: "Settlement",
+  group: "Trading",
+  pages: ["settlement"],
+  module: "settlement",
+  load: () => import("./page.tsx"),
+});

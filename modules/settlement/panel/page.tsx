@@ -1,7 +1,7 @@
 /** Open offers and announced dividends. All of it is one node's word. */
 
-import type { ComponentChildren } from "preact";
 import type { PageProps } from "../../../client/dashboard/lazy_panel.tsx";
+import { Table } from "../../../client/dashboard/look/table.tsx";
 import { unitsOf } from "../../../client/dashboard/units.ts";
 import { useCatalog } from "../../../client/dashboard/use_catalog.ts";
 import { useQuery } from "../../../client/dashboard/use_query.ts";
@@ -28,8 +28,9 @@ export function Page({ node }: PageProps) {
   const symbolOf = (asset: number): string => catalog.assets.find((each) => each.asset === asset)?.symbol ?? `asset ${asset}`;
   return (
     <>
+      <h1>Settlement</h1>
       <section class="panel">
-        <h1>Dividends</h1>
+        <h2>Dividends</h2>
         <p>{countOf(status.dividends, "dividend")} paid out.</p>
         <Table
           heads={["Asset", "For all holders", "Record time", "Status"]}
@@ -62,34 +63,5 @@ export function Page({ node }: PageProps) {
         />
       </section>
     </>
-  );
-}
-
-function Table({ heads, rows }: { readonly heads: readonly string[]; readonly rows: readonly (readonly ComponentChildren[])[] }) {
-  if (rows.length === 0) return null;
-  return (
-    <div class="wide">
-      <table>
-        <thead>
-          <tr>
-            {heads.map((head) => (
-              <th key={head} scope="col">
-                {head}
-              </th>
-            ))}
-          </tr>
-        </thead>
-        <tbody>
-          {rows.map(([name, ...cells]) => (
-            <tr key={String(name)}>
-              <th scope="row">{name}</th>
-              {cells.map((cell, at) => (
-                <td key={heads[at + 1]}>{cell}</td>
-              ))}
-            </tr>
-          ))}
-        </tbody>
-      </table>
-    </div>
   );
 }

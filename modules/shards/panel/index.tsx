@@ -2,4 +2,4 @@
 
 import { lazyPanel } from "../../../client/dashboard/lazy_panel.tsx";
 
-export const panel = lazyPanel({ name: "Shards", pages: ["shards"], module: "shards", load: () => import("./page.tsx") });
+export const panel = lazyPanel({ name: "Shards", group: "Network", pages: ["shards"], module: "shards", load: () => import("./page.tsx") });

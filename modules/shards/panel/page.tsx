@@ -2,6 +2,7 @@
 
 import { useAnswer } from "../../../client/dashboard/explorer/use_answer.ts";
 import type { PageProps } from "../../../client/dashboard/lazy_panel.tsx";
+import { Table } from "../../../client/dashboard/look/table.tsx";
 import { Chart } from "../../../client/dashboard/overview/chart.tsx";
 import { useCatalog } from "../../../client/dashboard/use_catalog.ts";
 import { countOf, numberText, spanText } from "../../../client/dashboard/words.ts";
@@ -43,20 +44,10 @@ export function Page({ node }: PageProps) {
 }
 
 const Placement = ({ load, symbolOf }: Loaded) => (
-  <div class="wide">
-    <table>
-      <thead>
-        <tr>
-          {["Shard", "Market", "Orders", "Gas per second", "Forecast"].map((head) => (
-            <th key={head} scope="col">
-              {head}
-            </th>
-          ))}
-        </tr>
-      </thead>
-      <tbody>{load.shards.flatMap((_, shard) => rowsOf({ load, symbolOf }, shard))}</tbody>
-    </table>
-  </div>
+  <Table
+    heads={["Shard", "Market", "Orders", "Gas per second", "Forecast"]}
+    rows={load.shards.flatMap((_, shard) => rowsOf({ load, symbolOf }, shard))}
+  />
 );
 
 /** The shard's sums, and then its busiest markets. */
@@ -69,15 +60,7 @@ function rowsOf({ load, symbolOf }: Loaded, shard: number) {
       .slice(0, MARKETS_SHOWN_MAX)
       .map((each) => ({ ...each, head: "", name: `${symbolOf(each.market)}${each.isMovable ? "" : " (stays)"}` })),
   ];
-  return rows.map((row) => (
-    <tr key={`${shard} ${row.name}`}>
-      {row.head === "" ? <td /> : <th scope="row">{row.head}</th>}
-      <td>{row.name}</td>
-      <td>{numberText(row.orders)}</td>
-      <td>{gasText(row.recent)}</td>
-      <td>{gasText(row.forecast)}</td>
-    </tr>
-  ));
+  return rows.map((row) => [row.head, row.name, numberText(row.orders), gasText(row.recent), gasText(row.forecast)]);
 }
 
 function Charts({ load: { shards, history, gasTarget } }: Pick<Loaded, "load">) {

@@ -2,4 +2,10 @@
 
 import { lazyPanel } from "../../../client/dashboard/lazy_panel.tsx";
 
-export const panel = lazyPanel({ name: "Statements", pages: ["statements"], module: "statements", load: () => import("./page.tsx") });
+export const panel = lazyPanel({
+  name: "Statements",
+  group: "Venue",
+  pages: ["statements"],
+  module: "statements",
+  load: () => import("./page.tsx"),
+});

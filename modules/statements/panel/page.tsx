@@ -3,6 +3,7 @@
 import { useState } from "preact/hooks";
 import { useAnswer } from "../../../client/dashboard/explorer/use_answer.ts";
 import type { PageProps } from "../../../client/dashboard/lazy_panel.tsx";
+import { Table } from "../../../client/dashboard/look/table.tsx";
 import { unitsOf } from "../../../client/dashboard/units.ts";
 import { useCatalog } from "../../../client/dashboard/use_catalog.ts";
 import { dateText, numberText, shortHash } from "../../../client/dashboard/words.ts";
@@ -40,25 +41,18 @@ export function Page({ node }: PageProps) {
           The chain records each of their movements. This is one node's report; <code>sealstone reconcile</code> proves them and compares
           them with your books.{shown === undefined && " None is watched yet."}
         </p>
-        <div class="wide" hidden={shown === undefined}>
-          <table>
-            <Head names={["Account", "Posted balance", "Movements", "Watched since"]} />
-            <tbody>
-              {page.entries.map(({ key: { account, asset }, value }, at) => (
-                <tr key={account + asset}>
-                  <th scope="row">
-                    <button type="button" aria-pressed={page.entries[at] === shown} onClick={() => setChosen(account + asset)}>
-                      {shortHash(account)}
-                    </button>
-                  </th>
-                  <td>{signed(amountText, asset, value.credits - value.debits)}</td>
-                  <td>{numberText(value.count)}</td>
-                  <td>{dateText(value.sinceMs)}</td>
-                </tr>
-              ))}
-            </tbody>
-          </table>
-        </div>
+        <Table
+          heads={["Account", "Posted balance", "Movements", "Watched since"]}
+          keys={page.entries.map(({ key: { account, asset } }) => account + asset)}
+          rows={page.entries.map(({ key: { account, asset }, value }, at) => [
+            <button key="account" type="button" aria-pressed={page.entries[at] === shown} onClick={() => setChosen(account + asset)}>
+              {shortHash(account)}
+            </button>,
+            signed(amountText, asset, value.credits - value.debits),
+            numberText(value.count),
+            dateText(value.sinceMs),
+          ])}
+        />
         {(page.next !== null || after !== undefined) && (
           <button type="button" onClick={() => setAfter(page.next ?? undefined)}>
             {page.next === null ? "First page" : "Next page"}
@@ -79,40 +73,21 @@ function Movements({ base, account, asset, sinceMs, amountText }: MovementsProps
     <section class="panel">
       <h2>Newest movements of {accountLink(account)}</h2>
       {page !== undefined && own.length === 0 && <p>This node shows no recent ones.</p>}
-      <div class="wide" hidden={own.length === 0}>
-        <table>
-          <Head names={["Number", "Block", "Time", "Amount", "Kind", "Reference", "Counterparty"]} />
-          <tbody>
-            {own.slice(0, SHOWN_MAX).map((each) => (
-              <tr key={each.sequence}>
-                <th scope="row">{numberText(each.sequence)}</th>
-                <td>
-                  <a href={`#/block/${each.height}`}>{numberText(each.height)}</a>
-                </td>
-                <td>{dateText(each.timeMs)}</td>
-                <td>{signed(amountText, asset, each.isCredit ? each.amount : -each.amount)}</td>
-                <td>{each.kind}</td>
-                <td>{each.reference || ""}</td>
-                <td>{accountLink(each.counterparty)}</td>
-              </tr>
-            ))}
-          </tbody>
-        </table>
-      </div>
+      <Table
+        heads={["Number", "Block", "Time", "Amount", "Kind", "Reference", "Counterparty"]}
+        keys={own.map(({ sequence }) => sequence)}
+        rows={own.slice(0, SHOWN_MAX).map((each) => [
+          numberText(each.sequence),
+          <a key="block" href={`#/block/${each.height}`}>
+            {numberText(each.height)}
+          </a>,
+          dateText(each.timeMs),
+          signed(amountText, asset, each.isCredit ? each.amount : -each.amount),
+          each.kind,
+          each.reference || undefined,
+          accountLink(each.counterparty),
+        ])}
+      />
     </section>
-  );
-}
-
-function Head({ names }: { readonly names: readonly string[] }) {
-  return (
-    <thead>
-      <tr>
-        {names.map((name) => (
-          <th key={name} scope="col">
-            {name}
-          </th>
-        ))}
-      </tr>
-    </thead>
   );
 }

@@ -2,4 +2,10 @@
 
 import { lazyPanel } from "../../../client/dashboard/lazy_panel.tsx";
 
-export const panel = lazyPanel({ name: "Private", pages: ["private"], module: "validity", load: () => import("./page.tsx") });
+export const panel = lazyPanel({
+  name: "Private",
+  group: "Apps",
+  pages: ["private"],
+  module: "validity",
+  load: () => import("./page.tsx"),
+});

@@ -2,6 +2,7 @@
 
 import { useAnswer } from "../../../client/dashboard/explorer/use_answer.ts";
 import type { PageProps } from "../../../client/dashboard/lazy_panel.tsx";
+import { Table } from "../../../client/dashboard/look/table.tsx";
 import { unitsOf } from "../../../client/dashboard/units.ts";
 import { useCatalog } from "../../../client/dashboard/use_catalog.ts";
 import { useQuery } from "../../../client/dashboard/use_query.ts";
@@ -9,7 +10,6 @@ import { momentText, numberText, shortHash, spanText } from "../../../client/das
 import { t } from "../../../types/schema/index.ts";
 import { unrelatedPaymentsOf } from "../../../types/validity/groups.ts";
 import { SHAPE_NAMES, SHAPES } from "../../../types/validity/shapes.ts";
-import { Table } from "../../bridges/panel/table.tsx";
 
 const [SHOWN_MAX, EVERY_MS] = [10, 1_000];
 const terms = { operator: t.account, asset: t.u32, shape: t.literal(...SHAPE_NAMES), isRetired: t.bool };

@@ -2,4 +2,10 @@
 
 import { lazyPanel } from "../../../client/dashboard/lazy_panel.tsx";
 
-export const panel = lazyPanel({ name: "Announcements", pages: ["announcements"], module: "venue", load: () => import("./page.tsx") });
+export const panel = lazyPanel({
+  name: "Announcements",
+  group: "Venue",
+  pages: ["announcements"],
+  module: "venue",
+  load: () => import("./page.tsx"),
+});

@@ -2,6 +2,7 @@
 
 import { useAnswer } from "../../../client/dashboard/explorer/use_answer.ts";
 import type { PageProps } from "../../../client/dashboard/lazy_panel.tsx";
+import { Table } from "../../../client/dashboard/look/table.tsx";
 import { dateText, shortHash, spanText } from "../../../client/dashboard/words.ts";
 import { venueRoute } from "../../../types/venue/routes.ts";
 
@@ -31,40 +32,22 @@ export function Page({ node }: PageProps) {
       {announcements.length === 0 ? (
         <p role="status">Nothing is announced.</p>
       ) : (
-        <div class="wide">
-          <table>
-            <thead>
-              <tr>
-                {["Number", "Operation", "Terms", "Approvals", "When"].map((head) => (
-                  <th key={head} scope="col">
-                    {head}
-                  </th>
-                ))}
-              </tr>
-            </thead>
-            <tbody>
-              {announcements.map(({ announcement, operation, terms, approvedBy, isApproved, dueMs }) => (
-                <tr key={announcement}>
-                  <th scope="row">{announcement}</th>
-                  <td>{operation}</td>
-                  <td>
-                    {Object.entries(terms).map(([name, text]) => (
-                      <div key={name} title={text}>
-                        {name}: {text.replace(/[\da-f]{64,}/g, shortHash)}
-                      </div>
-                    ))}
-                  </td>
-                  <td>
-                    {approvedBy.length} of {threshold}
-                  </td>
-                  <td class={isApproved ? "warn" : undefined} title={dateText(dueMs)}>
-                    {isApproved ? "runs" : "expires"} in {spanText(Math.max(0, dueMs - timeMs))}
-                  </td>
-                </tr>
-              ))}
-            </tbody>
-          </table>
-        </div>
+        <Table
+          heads={["Number", "Operation", "Terms", "Approvals", "When"]}
+          rows={announcements.map(({ announcement, operation, terms, approvedBy, isApproved, dueMs }) => [
+            announcement,
+            operation,
+            Object.entries(terms).map(([name, text]) => (
+              <div key={name} title={text}>
+                {name}: {text.replace(/[\da-f]{64,}/g, shortHash)}
+              </div>
+            )),
+            `${approvedBy.length} of ${threshold}`,
+            <span key="when" class={isApproved ? "warn" : undefined} title={dateText(dueMs)}>
+              {isApproved ? "runs" : "expires"} in {spanText(Math.max(0, dueMs - timeMs))}
+            </span>,
+          ])}
+        />
       )}
     </section>
   );
