@@ -3,7 +3,23 @@
 import { LRUCache } from "lru-cache";
 import { assert } from "../assert.ts";
 
-export type BoundedMap<Key extends string | number, Value extends {}> = LRUCache<Key, Value>;
+/** Only what the dashboard's replacement of the package has too (client/dashboard/proof/lru_cache.ts). */
+export type BoundedMap<Key extends string | number, Value extends {}> = Pick<
+  LRUCache<Key, Value>,
+  | "size"
+  | "get"
+  | "set"
+  | "peek"
+  | "has"
+  | "delete"
+  | "clear"
+  | "forEach"
+  | "rkeys"
+  | "keys"
+  | "values"
+  | "entries"
+  | typeof Symbol.iterator
+>;
 
 export interface BoundedMapOptions<Value> {
   /** Called for every value that is removed, whatever the reason. */

@@ -46,6 +46,10 @@ export class LRUCache<Key, Value> {
     this.#entries.clear();
   }
 
+  forEach(visit: (value: Value, key: Key) => void): void {
+    for (const [key, value] of this) visit(value, key);
+  }
+
   rkeys(): IterableIterator<Key> {
     return [...this.#entries.keys()].values();
   }

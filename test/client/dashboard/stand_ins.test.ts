@@ -19,11 +19,17 @@ t.test("LRUCache of the page: the same entries in the same order after any calls
       ];
       const reported = (cache: typeof first | typeof second) =>
         calls.map((call, value) => (call.act === "set" ? void cache.set(call.key, value) : cache[call.act as "get"](call.key)));
+      const visited = (cache: typeof first | typeof second) => {
+        const entries: number[][] = [];
+        cache.forEach((value, name) => void entries.push([name, value]));
+        return entries;
+      };
       const stateOf = (cache: typeof first | typeof second) => [
         [...cache],
         [...cache.keys()],
         [...cache.rkeys()],
         [...cache.values()],
+        visited(cache),
         cache.size,
       ];
       return JSON.stringify([reported(first), stateOf(first)]) === JSON.stringify([reported(second), stateOf(second)]);
