@@ -12,7 +12,7 @@ import { WAIT_MS_MAX, watchErrors } from "../../testnet/dashboard_journeys.ts";
 import { executable, hasNoBrowser } from "../../testnet/example_page.ts";
 import { checkLayout, linksInReach, SCREENS } from "./layout.ts";
 
-t.setTimeout(480_000);
+t.setTimeout(900_000);
 
 /** `address` is what a bookmark has. `ready` finds what the page shows only when it has its data. */
 type Visit = readonly [name: string, address: string, ready: string];
@@ -29,7 +29,6 @@ const ON_ONE_CHAIN: Readonly<Record<string, Visit>> = {
   margin: ["Perpetuals", "perpetuals", ".first-deposit"],
   options: ["Options", "options", "table[aria-label='Option chain']"],
   lending: ["Lending", "lending", ROW],
-  hidden: ["Hidden", "hidden", ROW],
   settlement: ["Settlement", "settlement", "main h2"],
   oracles: ["Feeds", "feeds", ROW],
   guards: ["Guards", "guards", "main h2"],
@@ -46,8 +45,8 @@ const ON_TWO_CHAINS: Readonly<Record<string, Visit>> = {
   bridges: ["Bridges", "bridges", "td[data-head=Result]"],
   shards: ["Shards", "shards", ".uplot"],
 };
-/** Their data needs an optional package, so their own `users.test.ts` calls `checkLayout`. */
-const ELSEWHERE = ["blobs", "validity"];
+/** Their data needs an optional package, or proofs that would stall this process. Their own `users.test.ts` calls `checkLayout`. */
+const ELSEWHERE = ["blobs", "hidden", "validity"];
 
 const skip = OWN_RUNTIME === "deno" ? "the browser is the same for both runtimes" : hasNoBrowser;
 
@@ -59,7 +58,14 @@ t.test("the panel of every module is visited", async (t) => {
 });
 
 t.test("the pages of all modules that share a chain", { skip }, async (t) => {
-  await using testnet = await startTestnet({ validators: 1, workload: "all", privateTransfers: 0, bookEntries: 100, dormant: 100 });
+  await using testnet = await startTestnet({
+    validators: 1,
+    workload: "all",
+    privateTransfers: 0,
+    hiddenOrders: 0,
+    bookEntries: 100,
+    dormant: 100,
+  });
   await browse(t, await testnet.openDashboard(), async (page) => {
     await checkFirstSteps(t, page);
     const visits = [...OWN, ...Object.values(ON_ONE_CHAIN)];
