@@ -5,7 +5,7 @@ import { useAnswer } from "../../../client/dashboard/explorer/use_answer.ts";
 import type { PageProps } from "../../../client/dashboard/lazy_panel.tsx";
 import { Table } from "../../../client/dashboard/look/table.tsx";
 import { useQuery } from "../../../client/dashboard/use_query.ts";
-import { momentText, numberText, shortHash } from "../../../client/dashboard/words.ts";
+import { dateText, momentText, numberText, shortHash } from "../../../client/dashboard/words.ts";
 import { type MethodDescription, type NamedAsset, parseMethods } from "../../../types/programs/arguments.ts";
 import { BUCKET_FUEL, RESERVED_METHODS } from "../../../types/programs/limits.ts";
 import { t } from "../../../types/schema/index.ts";
@@ -26,7 +26,7 @@ const YEAR_MS = 365 * 86_400_000;
 
 const accountLink = (account: string) => <a href={`#/account/${account}`}>{shortHash(account)}</a>;
 const timerText = (timerMs: number): string =>
-  timerMs === 0 ? "none" : timerMs > Date.now() + 100 * YEAR_MS ? "in over 100 years" : new Date(timerMs).toLocaleString();
+  timerMs === 0 ? "none" : timerMs > Date.now() + 100 * YEAR_MS ? "in over 100 years" : dateText(timerMs);
 
 export function Page({ node }: PageProps) {
   const [after, setAfter] = useState<string | undefined>(undefined);
