@@ -50,9 +50,10 @@ function keyPairOf(seed: Uint8Array): { readonly publicKey: Uint8Array; readonly
   return { publicKey, secretKey };
 }
 
-/** N-API on Deno returns nothing for views of shared memory. A private copy is also safe from concurrent writers. */
+/** N-API on Deno returns nothing for views of shared memory. A private copy is also safe from concurrent writers. A Buffer's `slice`
+ *  would not copy. */
 function unshared(bytes: Uint8Array): Uint8Array {
-  return bytes.buffer instanceof ArrayBuffer ? bytes : bytes.slice();
+  return bytes.buffer instanceof ArrayBuffer ? bytes : new Uint8Array(bytes);
 }
 
 /** The typings ask for Buffer, the binding takes any Uint8Array. */

@@ -2,6 +2,7 @@
  *  Torsion cases are built from the group itself: with A = a·B + i·T and R = r·B + j·T (T of order 8), S = r + k·a satisfies the
  *  cofactored equation always and the cofactorless one exactly when j + k·i is divisible by 8. */
 
+import { Buffer } from "node:buffer";
 import { ed25519 } from "@noble/curves/ed25519.js";
 import { sha512 } from "@noble/hashes/sha2.js";
 import fc from "fast-check";
@@ -305,6 +306,13 @@ t.test("verifyEd25519: random bytes as key and signature, refused by both", asyn
     ),
     60,
   );
+});
+
+t.test("verifyEd25519: a Buffer in shared memory, whose slice is no copy, same verdict as a private copy", async (t) => {
+  const seed = new Uint8Array(32).fill(6);
+  const message = Buffer.from(new SharedArrayBuffer(8));
+  const signature = sodium.signEd25519(seed, new Uint8Array(8));
+  t.equal(sodium.verifyEd25519(sodium.ed25519PublicKeyOf(seed), message, signature), true);
 });
 
 t.test("verifyEd25519: key, message and signature in shared memory, same verdict as private copies", async (t) => {
