@@ -3,6 +3,8 @@
 import { setTimeout as pause } from "node:timers/promises";
 import t, { type Test } from "tap";
 import { createEd25519Signer, ed25519PublicKeyOf, verifyEd25519 } from "../../../crypto/ed25519_sodium.ts";
+import { TABLE_MESSAGE_BYTES_MAX } from "../../../crypto/ed25519_tables/key_tables.ts";
+import { RING_SLOTS, SLOT_CHECKS_MAX } from "../../../node/ingress/signature_ring.ts";
 import {
   createSignatureWorkers,
   SIGNATURE_WORKER_FILE,
@@ -11,6 +13,7 @@ import {
 } from "../../../node/ingress/signature_workers.ts";
 import type { TableState } from "../../../node/ingress/table_state.ts";
 import type { SignatureCheck } from "../../../types/application.ts";
+import { createPrng } from "../../support/prng.ts";
 
 const WRONG_WORKER_FILE = new URL("../../support/wrong_table_worker.ts", import.meta.url);
 
@@ -63,6 +66,50 @@ t.test("ET4: two threads, each busy key gets one table at its owner, and jobs en
     mixed.map((_, index) => index % 5 !== 0),
   );
   t.same([tables.total("builds"), tables.total("differences"), events.map(({ code }) => code)], [2, 0, ["started", "started"]]);
+});
+
+t.test(
+  "ET4: jobs of mixed keys, sizes and forgeries that overflow slots and an owner's ring, each check gets its own verdict",
+  async (t) => {
+    const { verdictsOf, repeat, tables } = start(t, { count: 2 });
+    const random = createPrng(1);
+    const byKey = Array.from({ length: 40 }, (_, key) => signedBy(key, 1)[0] as SignatureCheck);
+    const keys = [0, 1].map((owner) => byKey.findIndex(({ publicKey }) => tables.ownerOf(publicKey) === owner));
+    await repeat(
+      keys.flatMap((key) => signedBy(key, 16)),
+      () => tables.tableCount === 2,
+    );
+    const [rare, frequent] = keys.map((key) => {
+      const sign = createEd25519Signer(new Uint8Array(32).fill(key));
+      const messages = [0, 1, TABLE_MESSAGE_BYTES_MAX, TABLE_MESSAGE_BYTES_MAX + 1, 3 * TABLE_MESSAGE_BYTES_MAX].map(random.bytes);
+      return messages.map((message) => ({ ...(byKey[key] as SignatureCheck), message, signature: sign(message) }));
+    }) as [SignatureCheck[], SignatureCheck[]];
+    const expected = Array.from({ length: 31 }, (_, job) => Array.from({ length: 1 + 5 * job }, () => random.below(10) > 0));
+    const checkOf = (isValid: boolean): SignatureCheck => {
+      const check = (random.below(5) === 0 ? rare : frequent)[random.below(rare.length)] as SignatureCheck;
+      return isValid ? check : { ...check, message: Uint8Array.of(1, 2) };
+    };
+    t.same(await Promise.all(expected.map((job) => verdictsOf(job.map(checkOf)))), expected);
+    t.equal(tables.total("differences"), 0);
+  },
+);
+
+t.test("V11: a caller polls while it gets its verdicts, the next job of its slot still gets its own", async (t) => {
+  const { workers, events, verdictsOf, repeat } = start(t, {});
+  const [good] = signedBy(1, 1) as [SignatureCheck];
+  const forged = { ...good, signature: new Uint8Array(64) };
+  const copies = (check: SignatureCheck, length: number): SignatureCheck[] => Array.from({ length }, () => check);
+  await repeat(copies(good, 8), () => events.length > 0);
+  // The first slot holds two jobs. The third job fills the ring, and its end takes that slot again.
+  workers.verify([good], () => {
+    workers.poll();
+    // This gives the thread time to overwrite the slot. The verdicts must not depend on whether it does.
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 300);
+  });
+  const second = verdictsOf(copies(forged, SLOT_CHECKS_MAX - 1));
+  const third = verdictsOf([...copies(forged, (RING_SLOTS - 1) * SLOT_CHECKS_MAX), ...copies(good, SLOT_CHECKS_MAX)]);
+  const acceptedCounts = (await Promise.all([second, third])).map((verdicts) => verdicts.filter(Boolean).length);
+  t.same([acceptedCounts, events.map(({ code }) => code)], [[0, SLOT_CHECKS_MAX], ["started"]]);
 });
 
 t.test("ET5: a thread whose tables compute a wrong k, right verdicts, one report and no more tables", async (t) => {

@@ -2,12 +2,14 @@
  *  if its first byte is 1. test/crypto/ed25519_tables/ has the arithmetic, and signature_tables.test.ts the real threads. */
 
 import t from "tap";
-import { keyTablesWithin, TABLE_MESSAGE_BYTES_MAX } from "../../../crypto/ed25519_tables/key_tables.ts";
+import { verifyEd25519 } from "../../../crypto/ed25519_sodium.ts";
+import { createKeyTables, keyTablesWithin, TABLE_MESSAGE_BYTES_MAX } from "../../../crypto/ed25519_tables/key_tables.ts";
 import { ACCEPTED_MIN, HALVING_PERIOD, KeyCounts } from "../../../node/ingress/key_counts.ts";
 import { bucketOf, createTableSetup, TABLES_BYTES, TableState } from "../../../node/ingress/table_state.ts";
 import { SAMPLE_ONE_IN, TableVerifier, type TableVerifierOptions } from "../../../node/ingress/table_verifier.ts";
 import type { SignatureCheck } from "../../../types/application.ts";
 import { toHex } from "../../../types/bytes.ts";
+import { type KnownPoint, pointOf, signWith } from "../../crypto/ed25519_tables/support.ts";
 import { createPrng } from "../../support/prng.ts";
 
 const random = createPrng(1);
@@ -123,6 +125,25 @@ t.test("ET3: all tables taken, a key twice as busy as the least used one takes i
   t.equal(counts.noteAccepted(OTHER_KEY), 0, "the evicted key has to earn a table again");
 });
 
+// The tables and libsodium are real here. No acceptance is sampled, so only the tables stand between a forgery and its acceptance.
+t.test("ET3: two keys take one table in turn, neither can sign for the other", async (t) => {
+  const setup = { ...createTableSetup(1), ownerBytes: 2_000_000 };
+  t.equal(keyTablesWithin(setup.ownerBytes), 1);
+  const { state, run } = bench({ state: new TableState(setup), verifyEd25519, createKeyTables });
+  const [first, second, nonce] = [11n, 12n, 13n].map((scalar) => pointOf(scalar, 0)) as [KnownPoint, KnownPoint, KnownPoint];
+  const signed = (key: KnownPoint, { scalar }: KnownPoint) => signWith({ key: { ...key, scalar }, nonce, message: new Uint8Array(0) });
+  const checks = [signed(first, first), signed(second, second), signed(first, second), signed(second, first)];
+  for (const [builds, holder] of [first, second, first].entries()) {
+    const batch = new Array<SignatureCheck>(ACCEPTED_MIN).fill(signed(holder, holder));
+    for (let round = 0; round < 20 && state.total("builds") === builds; round++) run(batch);
+    // These use up the bypass that the last round's refusal has left.
+    run(batch.slice(0, 4));
+    const checksBefore = state.total("checks");
+    t.same(run(checks), [true, true, false, false]);
+    t.same([state.total("builds"), state.total("checks") - checksBefore, state.isOff], [builds + 1, 2, false]);
+  }
+});
+
 t.test("ET3: a key that has stopped, its count fades and a new key takes its table", async (t) => {
   const { use } = countsOf(1);
   t.equal(use(KEY, HALVING_PERIOD - 1), 0);
@@ -154,6 +175,15 @@ t.test("ET4: several workers see a busy key, only its owner builds a table, and 
     t.ok(state.isRouting);
   }
   t.equal(state.tableCount, 1);
+});
+
+t.test("ET5: a flood of forgeries has ended, valid signatures return to the table after a bounded number", async (t) => {
+  const { seen, run, makeBusy } = bench();
+  makeBusy(KEY);
+  for (let batch = 0; batch < 101; batch++) run(many(64, () => forged(KEY)));
+  seen.libsodium = 0;
+  for (let batch = 0; batch < 10; batch++) run(many(64, () => valid(KEY)));
+  t.equal(seen.libsodium, 4 * 64);
 });
 
 t.test("ET5: a refusal and a sampled acceptance, libsodium confirms them; a flood of forgeries mostly bypasses the table", async (t) => {
