@@ -36,12 +36,16 @@ export const PAGE_BYTES = 65_536;
 
 /** An instance with at least `bytes` of memory, which never grows. A page becomes resident when it is first written. */
 export function instantiateTableModule(bytes: number): TableModule {
+  return new WebAssembly.Instance(new WebAssembly.Module(assembleTableModule(bytes))).exports;
+}
+
+/** The module in the binary format. */
+export function assembleTableModule(bytes: number): Uint8Array<ArrayBuffer> {
   const functions = [
     { name: "addEntry", addresses: 3, code: entryCode(1) },
     { name: "subtractEntry", addresses: 3, code: entryCode(-1) },
   ];
-  const binary = assembleFieldModule({ pages: Math.ceil(bytes / PAGE_BYTES), functions });
-  return new WebAssembly.Instance(new WebAssembly.Module(binary)).exports;
+  return assembleFieldModule({ pages: Math.ceil(bytes / PAGE_BYTES), functions });
 }
 
 const PARAMETERS = { sum: 0, entry: 1, scratch: 2 } as const;

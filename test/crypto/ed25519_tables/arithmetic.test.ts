@@ -3,14 +3,15 @@
 
 import fc from "fast-check";
 import t from "tap";
+import { isEd25519InputStrict } from "../../../crypto/ed25519_point.ts";
 import { bytesOfTable, createTableArithmetic, TABLES_START, type Table } from "../../../crypto/ed25519_tables/arithmetic.ts";
 import { instantiateTableModule, type TableModule } from "../../../crypto/ed25519_tables/table_module.ts";
 import { createField, wordOf } from "../../../crypto/sealing/curve/field.ts";
 import { bitsOfLimb, LIMB_BYTES, LIMBS, MAGNITUDES_MAX } from "../../../crypto/sealing/curve/field_module.ts";
-import { toHex } from "../../../types/bytes.ts";
+import { concatBytes, toHex } from "../../../types/bytes.ts";
 import { createPrng } from "../../support/prng.ts";
 import { holds } from "../../support/property.ts";
-import { EDGE_SCALARS, littleEndian, P, Point, pointOf, randomScalar, toBigint, withBitFlipped } from "./support.ts";
+import { EDGE_SCALARS, littleEndian, ORDER, P, Point, pointOf, randomScalar, TORSIONS, toBigint, withBitFlipped } from "./support.ts";
 
 type Element = readonly number[];
 
@@ -158,4 +159,45 @@ t.test("ET1: build: small, large and random y with either sign, a table exactly 
   };
   t.strictSame(decoded, encodings.map(tripled));
   t.ok(decoded.includes(undefined) && decoded.some(Boolean));
+});
+
+t.test("ET1: addMultiple: equal and opposite points, and sums that pass through each point of small order, noble's bytes", async (t) => {
+  const table = { address: TABLES_START, windowBits: 2 };
+  const { scalar: secret, bytes } = pointOf(randomScalar(random), 1);
+  t.ok(arithmetic.build(table, bytes));
+  // n·L·P runs through all eight points of small order. With each negative term, a point meets its opposite.
+  const small = TORSIONS.map((count) => Array.from({ length: count }, () => [ORDER - 1n, 1n]).flat());
+  const sums = [[1n, 1n], [-1n, -1n], [1n, -1n], [ORDER - 1n, 1n - ORDER], ...small, ...small.map((terms) => [...terms, -1n])];
+  const expected = sums.map((terms, sum) => {
+    arithmetic.clear(sum);
+    for (const term of terms) arithmetic.addMultiple(sum, table, littleEndian(term < 0n ? -term : term), term < 0n ? -1 : 1);
+    const total = terms.reduce((left, right) => left + right, 8n * ORDER);
+    return toHex(pointOf((total * secret) % ORDER, Number(total % 8n)).bytes);
+  });
+  t.same(arithmetic.encode(sums.length).map(toHex), expected);
+});
+
+t.test("ET1: encode: a fault has set one Z to 0, no sum of that batch is an acceptable R, and the next batch is right", async (t) => {
+  const table = { address: TABLES_START, windowBits: 2 };
+  const real = instantiateTableModule(TABLES_START + bytesOfTable(table.windowBits));
+  let additionsUntilFault = 2;
+  const faulty = createTableArithmetic({
+    ...real,
+    addEntry(sum, entry, scratch) {
+      real.addEntry(sum, entry, scratch);
+      if (--additionsUntilFault === 0) new Uint8Array(real.memory.buffer, sum + 2 * ELEMENT_BYTES, ELEMENT_BYTES).fill(0);
+    },
+  });
+  const base = Point.BASE.toBytes();
+  t.ok(faulty.build(table, base));
+  const encodeThree = (): Uint8Array[] => {
+    for (const sum of [0, 1, 2]) {
+      faulty.clear(sum);
+      faulty.addMultiple(sum, table, littleEndian(1n), 1);
+    }
+    return faulty.encode(3);
+  };
+  const isAcceptable = (nonce: Uint8Array): boolean => isEd25519InputStrict(base, concatBytes([nonce, littleEndian(1n)]));
+  t.same(encodeThree().map(isAcceptable), [false, false, false]);
+  t.same(encodeThree().map(toHex), [base, base, base].map(toHex));
 });
