@@ -138,8 +138,8 @@ class Clockwork implements Pacemaker {
     this.#resendRounds++;
   }
 
-  /** With pending work a proposal is due after proposeDelayMs; an idle chain waits for the heartbeat. After a failed view the heartbeat
-   *  is overdue, so there is no wait. */
+  /** With pending work a proposal is due after proposeDelayMs; an idle chain waits for the heartbeat, unless that is already
+   *  overdue, as after a view that timed out. */
   get proposalDueMs(): number {
     if (this.#proposedAtMs !== undefined) return this.#proposedAtMs;
     if (this.#isProposalDue) return this.enteredAtMs;

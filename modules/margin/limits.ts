@@ -32,7 +32,7 @@ export interface MarginLimits {
   readonly roundsMax: number;
   /** X32: price levels on each side. */
   readonly impactLevelsMax: number;
-  /** X162: the work of reading the books in a second: of each contract, and what all share beyond that. */
+  /** X162: the work of reading the books in a second: of each side of a book, and what all share beyond that. */
   readonly impactOwnWork: number;
   readonly impactSharedWork: number;
   /** X90: each account settles its funding once in so many seconds. */

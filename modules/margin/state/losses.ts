@@ -13,6 +13,7 @@ import { noteEquity } from "./profits.ts";
 import { type Account, type Contract, type Position, STATUS } from "./records.ts";
 import { SLOTS, type SlotSet } from "./slot_set.ts";
 import type { Store } from "./store.ts";
+import { ageFund } from "./takeovers.ts";
 import { equityOf, rankOf, watchedEquityOf, worthOf } from "./valuation.ts";
 
 /** Ranks beyond h = ±1,024 are equal, which keeps a key exact. */
@@ -116,6 +117,8 @@ function passToFunds(store: Store, account: Account): void {
   passToLenders(account, loss);
   noteEquity(store, account, 0);
   if (positions.length === 0) return;
+  // X154: the fund may have sold since its aged notional was last lowered.
+  for (const { contract } of positions) ageFund(store, store.fundOf(contract), { hasTurn: false });
   const equity = equityOf(account);
   const parts = losses.map((each) => (loss === 0 ? 0 : mulDivFloor(equity, each, loss)));
   const largest = losses.indexOf(Math.max(...losses));

@@ -144,6 +144,21 @@ t.test("X45: the fund takes a bankrupt account at the old mark, and sells within
   t.same([world.send("carol", take), dollars(world.contract().fund.equity), violationsOf(world)], ["fundCannotSell", 900, []]);
 });
 
+t.test("X154: a fund that has sold out starts without a discount, also for a bankruptcy in the very next block", async (t) => {
+  const world = leveraged({ revision: 1 }).open("dave", 2_100);
+  world.trade("dave", "bob", 10_000);
+  world.must(gift(20_000));
+  for (const price of [9_100, 8_900, 8_900, 8_900, 8_900, 8_900, 8_900]) world.second({ [BTC]: price });
+  world.must(["carol", op("setBackstop", { grains: 100_000 * DOLLAR })]);
+  world.report({ [BTC]: 8_600 });
+  world.prices[BTC] = 7_800;
+  const sale = world.run(world.reports(), 1_000 - (world.timeMs % 1_000));
+  t.match(named(sale, "positionTaken"), [{ size: 10_000, price: 8_385 }], "the whole discount");
+  const block = world.run([], 1_000);
+  t.match(named(block, "positionClosed"), [{ why: "bankrupt", size: 10_000 }]);
+  t.match(named(block, "positionTaken"), [{ size: 10_000, price: 7_761 }], "a fifth of it");
+});
+
 t.test("X45: each fund gets the equity in proportion to its loss", async (t) => {
   const world = new MarginWorld().open("alice", 1_000).open("bob", 1_000_000);
   for (const market of [BTC, ETH]) world.must(gift(10_000, market)) && world.trade("alice", "bob", 5_000, { market });

@@ -1,6 +1,6 @@
 /** How the model moves the marks: top-ups (X52), bankrupt accounts (X45) and deleveraging (X46). This is step 4 of EXACTLY.md. */
 
-import { aboveFloorOf, abs, descending, equityOf, maintenanceOf, max, min, positionOf, sum, worthOf } from "./amounts.ts";
+import { aboveFloorOf, abs, descending, equityOf, maintenanceOf, max, min, notionalOf, positionOf, sum, worthOf } from "./amounts.ts";
 import { change, endOrders, HELD_END, moveCash, passToFund, payIn, reportClosed } from "./changes.ts";
 import { noteLoss } from "./profits.ts";
 import type { Account, Contract, Model, Position, Prices, PricesOf } from "./store.ts";
@@ -84,6 +84,9 @@ function passToFunds(model: Model, account: Account, next: PricesOf): void {
   const total = sum(losses, ({ loss }) => loss);
   const partOf = ({ loss }: { readonly loss: bigint }): bigint => (equity * loss) / total;
   const [greatest] = losses.toSorted((left, right) => descending(left.loss, right.loss));
+  if (model.context.changes.growingDiscount)
+    for (const { fund } of losses.map(({ contract }) => contract))
+      model.store.set(fund, { topUpLimit: min(notionalOf(fund.positions), fund.topUpLimit) });
   for (const each of losses) {
     if (each.contract.series !== undefined) model.reach("X99 series pass to the fund");
     const grains = partOf(each) + (each === greatest ? equity - sum(losses, partOf) : 0n);
