@@ -60,8 +60,8 @@ export function AccountPage({
         )}
       </section>
       {shown.builder !== undefined && <Builder node={node} account={account} shown={shown} units={units} />}
-      <Deposits node={node} account={account} units={units} />
       <History node={node} account={account} units={units} />
+      <Deposits node={node} account={account} units={units} />
     </>
   );
 }

@@ -142,7 +142,7 @@ t.test("channels on a validator", { skip: OWN_RUNTIME !== "node" && "real proces
     await page.setViewportSize(DESK);
     await page.goto(await net.openDashboard());
     await openPage(page, "Channels");
-    await page.getByRole("row", { name: /^\d open .* 20\.0+ USD.*10\.0+ ETH/ }).waitFor();
+    await page.locator("tbody tr", { hasText: /^\dopen.*20\.0+ USD.*10\.0+ ETH/ }).waitFor();
     await checkLayout(t, page);
     t.same(errors, []);
   });
