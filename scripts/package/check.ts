@@ -16,7 +16,8 @@ import { TARGET } from "./build.ts";
 import { deadLinksOf } from "./links.ts";
 import { requireSmallPage } from "./page_size.ts";
 
-const DEADLINE_MS = 240_000;
+/** Ends a step that hangs. On a busy machine the installation takes minutes. */
+const DEADLINE_MS = 900_000;
 const PROGRAM = `
 import { accountFromSeed, createClient, createRpc, generateSeed, testnetAccount } from "sealstone";
 import { startTestnet } from "sealstone/testnet";
