@@ -14,7 +14,7 @@ export async function venueProject(name: string): Promise<Project> {
     first: ["testnet"],
     readme: `# A venue on Sealstone
 
-\`venue.yaml\` describes the whole venue. It needs Node 24 or later.
+\`venue.yaml\` describes the whole venue. It needs Node 24.15 or later.
 
 | Command | What it does |
 |---|---|
@@ -22,7 +22,8 @@ export async function venueProject(name: string): Promise<Project> {
 | \`npx sealstone network init net --venue venue.yaml\` | writes the keys and files of the real network into \`net/\` |
 | \`npx sealstone upgrade plan --venue venue.yaml\` | compares the file with the running chain |
 
-\`net/\` holds secret keys, so never commit it. The guide is "Launch a venue" in the manual.
+\`net/\` holds secret keys, so never commit it. The guide is
+\`node_modules/sealstone/docs/venue/launch.md\`.
 `,
   };
 }

@@ -1,6 +1,7 @@
 /** What `sealstone network init` reports, and the next steps. */
 
 import { join } from "node:path";
+import { manualPath } from "../../node/command/paths.ts";
 import { formatTable } from "../../node/command/result.ts";
 import { quoted } from "../../simulator/modules/choice_options.ts";
 import { startAdvice } from "../../testnet/export/deployment.ts";
@@ -133,7 +134,7 @@ function useSteps(network: NetworkSummary, { directory }: Given): readonly strin
   if (network.venue !== undefined)
     return [
       check,
-      `Give each key in ${join(directory, "accounts")} to its owner. Keep the issuer's key offline.\n   "Launch a venue" in the manual goes on to a first trade.`,
+      `Give each key in ${join(directory, "accounts")} to its owner. Keep the issuer's key offline.\n   "Launch a venue" in the manual goes on to a first trade:\n   ${manualPath("venue/launch.md")}.`,
     ];
   const seedFile = account === null ? "FILE" : isLocal(network) ? quoted(join(directory, account.seedFile)) : account.seedFile;
   const pay = `pay 5 --to ACCOUNT --open${sealing ? " --sealed" : ""} --seed-file ${seedFile} ${node}`;
