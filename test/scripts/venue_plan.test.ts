@@ -7,6 +7,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import t from "tap";
 import { ed25519PublicKeyOf } from "../../crypto/ed25519_sodium.ts";
 import { MODULES } from "../../modules/index.ts";
+import { blocksOf } from "../../scripts/docs/blocks.ts";
 import { initNetwork } from "../../scripts/sealstone/network_init.ts";
 import { reportText } from "../../scripts/sealstone/venue_plan/report.ts";
 import { toHex } from "../../types/bytes.ts";
@@ -47,7 +48,11 @@ const node = await startLocal(t, own("config.json"), { modules: MODULES, passphr
 await until("a block is final", async () => (await jsonOf(node, "status")).executedHeight > 0);
 delete process.env.SEALSTONE_PASSPHRASE;
 
-const compare = (...flags: string[]) => runSealstone("upgrade", "plan", "--venue", file, "--node", node.rpcUrl, "--json", ...flags);
+const { text: LINE } = blocksOf("docs/operate/upgrades.md").find(({ language, text }) => language === "sh" && text.includes("--venue"));
+const [, , ...WORDS] = LINE.trim()
+  .split(" ")
+  .map((word) => (word === "venue.yaml" ? file : word));
+const compare = (...flags: string[]) => runSealstone(...WORDS, "--node", node.rpcUrl, "--json", ...flags);
 const linesOf = ({ differences }): string[] => differences.map(({ how, sign, key }) => `${how} ${sign} ${key.replace(at("net"), "net")}`);
 const newId = (byte: number): string => toHex(ed25519PublicKeyOf(new Uint8Array(32).fill(byte)));
 
