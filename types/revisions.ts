@@ -82,6 +82,14 @@ export const CHANGES = {
     revision: 1,
     without: "Orders that are spread over many options can keep the order table full, so that nobody else can place one.",
   },
+  weightedMidpoint: {
+    revision: 1,
+    without: "Small sealed orders that meet a large portfolio at the midpoint can take a block beyond its budget of work.",
+  },
+  salesWithoutContracts: {
+    revision: 1,
+    without: "On a chain without a contract market, collateral cannot be sold to the book, so its losses reach the lenders.",
+  },
   displacedBuilders: {
     revision: 1,
     without: "A validator that bids to itself can fill the table of builders with empty records, at no cost.",

@@ -176,6 +176,16 @@ t.test("X111: below h = 1 a fifth is sold each second, never below the limit, an
   t.equal(holdings[0].lots, 8_800);
 });
 
+t.test("X111, X74: from revision 1, a chain without contracts sells collateral too", async (t) => {
+  for (const revision of [0, 1]) {
+    const world = lent(100_000, { revision, hasContracts: false }).fundSpot("bob").borrow("alice", { lots: 11_000, dollars: 8_000 });
+    world.bid("bob", 50_000, 9_300);
+    const sold = named(world.seconds(3, { [ETH]: 9_400 }), "collateralSold").map(({ lots }) => lots);
+    const { equity, maintenance } = world.account("alice");
+    t.strictSame([sold, equity > maintenance], revision === 0 ? [[], false] : [[2_200], true]);
+  }
+});
+
 /** Lists an asset of Alice's that follows BTC, and returns its market. */
 function listSecondAsset(world) {
   const [asset, market, to] = [3, ETH + 1, idOf("alice")];

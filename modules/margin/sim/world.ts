@@ -64,6 +64,8 @@ export interface WorldOptions {
   readonly accountDeposit?: bigint;
   /** Of the chain. Transactions then offer what `feePerTransaction` asks. */
   readonly chain?: Partial<Genesis["parameters"]>;
+  /** False: margin lists no perpetual. */
+  readonly hasContracts?: boolean;
   /** Of both perpetuals. */
   readonly terms?: Partial<ListedContract>;
   /** X87: of both feeds; 10% unless given. */
@@ -292,9 +294,11 @@ export const activeOf = ({ modules }: Ledger, { id }: ModuleApi): ActiveModule =
 
 const encoded = (operation: Plan[1]): readonly Operation[] => ("type" in operation ? [encodeMarketOperation(operation)] : operation);
 
-function genesisOf({ terms, fees, signers, jump = "10%", traders = [], later = [], accountDeposit = 0n, chain }: WorldOptions): Genesis {
+function genesisOf(options: WorldOptions): Genesis {
+  const { hasContracts = true, terms, fees, signers, jump = "10%", traders = [], later = [], accountDeposit = 0n, chain } = options;
   const markets = { venue: idOf("venue"), subaccountFee: 1n, ...DEFAULT_MARKET_FIGURES };
-  const contracts = formatContractList(["BTC/USD", "ETH/USD"].map((feed) => ({ feed, asset: USD, lot: "0.01", tick: "0.01", ...terms })));
+  const feeds = hasContracts ? ["BTC/USD", "ETH/USD"] : [];
+  const contracts = formatContractList(feeds.map((feed) => ({ feed, asset: USD, lot: "0.01", tick: "0.01", ...terms })));
   const modules = [
     plannedMarketsOf(markets),
     plannedModuleOf(venue, { keys: encodeKeys([markets.venue]), threshold: 1, guardian: idOf("guardian"), delayMs: 0, ...signers }),

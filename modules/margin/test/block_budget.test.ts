@@ -4,7 +4,10 @@
 import t from "tap";
 import { implement } from "../../../ledger/modules/interface.ts";
 import { BLOCK_TOTAL_WORK, CLOSING_WORK_MIN, gasSlot } from "../../../types/fees/work.ts";
+import { decodeMarketEvents } from "../../../types/markets/market_event.ts";
+import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";
 import { defineModule } from "../../../types/modules/declaration.ts";
+import { encodeContent } from "../../../types/sealing/envelope.ts";
 import { shards } from "../../../types/shards/shards.ts";
 import { OptionsWorld } from "../../options/test/options_world.ts";
 import { state as shardsState } from "../../shards/state/index.ts";
@@ -133,6 +136,41 @@ t.test("X144: an auction ends the further orders of large accounts, and keeps fi
     [0, 0, 2].map((above) => ["room", above]),
   );
   t.equal(fillsOf(outcome), 7);
+});
+
+/** Runs a block whose lane has one sealed transaction for each plan, and returns the takers of its fills. */
+function runSealed(world: MarginWorld, plans: readonly Plan[]): string[] {
+  const block = world.block(plans);
+  const transactions = block.transactions.map((transaction) => {
+    const { sender, nonce, expiryHeight, operationCount } = transaction;
+    const terms = { chainId: world.ledger.chainId, sender, nonce, expiryHeight, gasLimit: operationCount, fee: 0 };
+    return { ...transaction, sealed: { ...terms, suite: 1, keyId: "5a".repeat(32), sizeClass: 1, sealed: new Uint8Array() } };
+  });
+  const opened = plans.map(([, ...orders]) => ({ ok: true, message: encodeContent({ operations: orders.map(encodeMarketOperation) }) }));
+  const { events } = world.ledger.execute({ ...block, transactions, opened });
+  return decodeMarketEvents(events.bytes).flatMap((event) => (event.type === "fill" ? [event.taker] : []));
+}
+
+t.test("X132: a large account's trades at the midpoint use the allowance for weights, and then capacity", async (t) => {
+  const meet = (revision: number, buyer: string) => {
+    const world = new OptionsWorld({ revision, marketLimits: { tradesMax: 20 }, chain: { sealingSuite: 1 } });
+    const series = world.list({ hasFuture: false, kinds: "calls", strikes: times(8, (at) => 9_000 + 20 * at) });
+    for (const name of ["alice", "bob", "carol", "dave"]) world.open(name, 100_000);
+    // Her weight is 3.
+    world.must(["alice", ...series.map((market) => order("buy", 1_000, 100, { market }))]);
+    world.must(["carol", order("buy", 2_000, START_PRICE - 5), order("sell", 2_000, START_PRICE + 5)]);
+    const take = (side, size) => order(side, size, START_PRICE, { mode: "immediateOrCancel" });
+    const takers = runSealed(world, [
+      [buyer, take("buy", 2_000)],
+      ["bob", ...times(100, () => take("sell", 20))],
+    ]);
+    return { fills: takers.filter((taker) => taker === "both").length, work: revision === 0 ? 0 : world.ledger.query("work").total };
+  };
+  const [large, small] = [meet(1, "alice"), meet(1, "dave")];
+  t.same([meet(0, "alice").fills, small.fills], [100, 100]);
+  // Ten trades use the allowance of 20, and seven the capacity of 20.
+  t.equal(large.fills, 17);
+  t.ok(large.work - small.work >= 17 * 2 * 10, `the block counts their weights: ${large.work} against ${small.work}`);
 });
 
 t.test("X145: a move between shards waits for a block that has its work", async (t) => {

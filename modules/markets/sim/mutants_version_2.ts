@@ -152,8 +152,8 @@ export const BUGS_OF_VERSION_2: readonly Omit<Mutant, "class">[] = [
     name: "middle-needs-room",
     rule: "X74",
     file: TRADING,
-    find: "const needsRoom = step.state.version === 1;",
-    replace: "const needsRoom = true;",
+    find: "const needsRoom = step.state.version === 1 ||",
+    replace: "const needsRoom = true ||",
     what: "Small sealed orders that meet each other use up a market's trades.",
   },
   {

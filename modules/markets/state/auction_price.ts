@@ -1,5 +1,5 @@
-/** X71: finds the one price of an auction. It cancels the orders that could not trade first, so that none of them moves the price. Its
- *  work grows with the orders that would trade, and not with the book. */
+/** X71: finds the one price of an auction. It cancels the orders that it reaches and that could not trade, so that they add no volume.
+ *  Its work grows with the orders that would trade, and not with the book. */
 
 import { GONE_REASONS } from "../../../types/markets/market_event.ts";
 import { orderWorkOf } from "./auction_work.ts";

@@ -25,6 +25,12 @@ export function endSale(state: MarketsState, subaccount: number, market: number)
   if (order !== 0) state.orders.end(order, GONE_REASONS.unfilled);
 }
 
+/** X74: whether a sale is among the takers that wait for this block's matching. */
+export function hasNewSale({ arrivals, orders }: MarketsState): boolean {
+  const { items, count } = arrivals.sealed;
+  return items.subarray(0, count).some((order) => (orders.records.get(order, ORDER.flags) & ORDER_FLAGS.forced) !== 0);
+}
+
 export function sendSale(state: MarketsState, sale: Parameters<MarketsService["sendSale"]>[0], timeMs: number): boolean {
   const { markets, holdings, orders, arrivals, limits } = state;
   const { subaccount, market, limit, size } = sale;

@@ -14,6 +14,7 @@ import { WHOLE } from "./cancel_marks.ts";
 import { inOrderOfEntry } from "./entry_order.ts";
 import { EventLog } from "./event_log.ts";
 import { emptyMarkets, endsOf, evictAcrossMarkets } from "./evictions.ts";
+import { hasNewSale } from "./forced_sale.ts";
 import { checkMarkets } from "./market_checks.ts";
 import { MARKET, MIRRORED_WORDS, ORDER, STATUS, SUBACCOUNT } from "./market_layout.ts";
 import { MarketRunner } from "./market_runner.ts";
@@ -153,8 +154,9 @@ export class MarketBlock {
     this.#state.isMatching = true;
     this.#collectMarkets();
     this.#collectOrders();
+    const hasSale = hasNewSale(this.#state);
     this.#collectTakers();
-    this.#runner.beginBlock(this.#context);
+    this.#runner.beginBlock({ height: this.#context.height, timeMs: this.#context.timeMs, hasSale });
     for (let turn = 0; turn < markets.count; turn++) this.#runMarket(1 + ((this.#context.height + turn) % markets.count));
   }
 

@@ -32,7 +32,7 @@ export class MarketRunner {
     this.#auction = new MarketAuction(this.#step);
   }
 
-  beginBlock(context: { readonly height: number; readonly timeMs: number }): void {
+  beginBlock(context: { readonly height: number; readonly timeMs: number; readonly hasSale: boolean }): void {
     this.#step.beginBlock(context);
     this.#state.halts.length = 0;
   }

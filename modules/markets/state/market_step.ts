@@ -65,14 +65,14 @@ export class MarketStep {
     this.log = log;
   }
 
-  beginBlock({ height, timeMs }: { readonly height: number; readonly timeMs: number }): void {
+  beginBlock({ height, timeMs, hasSale }: { readonly height: number; readonly timeMs: number; readonly hasSale: boolean }): void {
     this.height = height;
     this.timeMs = timeMs;
     this.#period = Math.floor(timeMs / FEE_PERIOD_MS);
     const { state } = this;
     let hasContracts = false;
     for (let market = 1; market <= state.markets.count && !hasContracts; market++) hasContracts = state.isContract(market);
-    this.room.beginBlock(state.limits, state.changes, { work: state.budget.left, hasContracts });
+    this.room.beginBlock(state.limits, state.changes, { work: state.budget.left, hasContracts, hasSale });
   }
 
   begin(market: number): void {

@@ -22,12 +22,17 @@ export class Room {
   work = 0;
   tradeWork = 0;
 
-  /** `work` is what the block has left. */
-  beginBlock(limits: MarketLimits, { boundedTrading }: Changes, { work, hasContracts }: { work: number; hasContracts: boolean }): void {
+  /** `work` is what the block has left. `hasSale`: a module has sent a forced sale in a spot market. */
+  beginBlock(
+    limits: MarketLimits,
+    { boundedTrading, salesWithoutContracts }: Changes,
+    { work, hasContracts, hasSale }: { readonly work: number; readonly hasContracts: boolean; readonly hasSale: boolean },
+  ): void {
+    const mayForce = hasContracts || (hasSale && salesWithoutContracts);
     const share = (countMax: number, part: number, each: number): number => Math.min(countMax, Math.ceil((part * work) / each));
     this.trades = limits.tradesMax;
     this.freeWeight = hasContracts ? share(limits.tradesMax, 1 / 4, WEIGHT_WORK) : 0;
-    this.forcedTrades = hasContracts ? share(limits.forcedTradesMax, 1 / 4, CONTRACT_TRADE_WORK) : 0;
+    this.forcedTrades = mayForce ? share(limits.forcedTradesMax, 1 / 4, CONTRACT_TRADE_WORK) : 0;
     this.vainLooks = share(limits.vainLooksMax, 1, 1);
     this.cancels = boundedTrading ? share(limits.endsMax, 1 / 8, CANCEL_WORK) : Number.POSITIVE_INFINITY;
   }

@@ -105,15 +105,20 @@ export class MarketTrading {
     const middle = findMiddle(step, sealed);
     if (middle === undefined) return;
     const { buyers, sellers } = middle;
-    const needsRoom = step.state.version === 1;
+    // X132: one order of a large account can meet any number of small ones, which have not paid for its weight.
+    const isWeighted = step.clearing !== undefined && step.state.changes.weightedMidpoint;
     for (let buying = 0, selling = 0; buying < buyers.length && selling < sellers.length; ) {
       const buyerAt = buyers[buying] as number;
       const sellerAt = sellers[selling] as number;
       const buyer = sealed.items[buyerAt] as number;
       const seller = sealed.items[sellerAt] as number;
+      const needsRoom = step.state.version === 1 || (isWeighted && !step.hasFreeTrades);
       if (step.haveOneOwner(buyer, seller)) step.drop(buyerAt < sellerAt ? buyer : seller, GONE_REASONS.sameOwner);
       else if (needsRoom && step.room.tradesLeft === 0) return;
-      else if (step.trade({ buyer, seller, price: middle.price, taker: "both" }) && needsRoom) step.room.useTrades(step.weight);
+      else if (step.trade({ buyer, seller, price: middle.price, taker: "both" }) || isWeighted) {
+        if (needsRoom) step.room.useTrades(step.weight);
+        else if (isWeighted) step.room.freeWeight -= step.weight - 1;
+      }
       if (!step.isTaking(buyer)) buying++;
       if (!step.isTaking(seller)) selling++;
     }

@@ -144,6 +144,48 @@ t.test("X71: marked orders neither set the price nor use the room", async (t) =>
   t.strictSame([fillsOf(events), endsOf(events).length], [["both 5 at 100"], 10]);
 });
 
+/** Each case runs three auctions on one book: alone, with an expired order, and with one lot at or beside the price that this gave. */
+t.test("X71: an expired order behind the walk changes no trade, and moves the price no further than one valid lot can", async (t) => {
+  const world = worldOf({ expiriesMax: 0 });
+  const cross: readonly Plan[] = [
+    [ALICE, rests(1, "sell", 1_000, 1)],
+    [BOB, takes(1, "buy", 1_000, 1)],
+  ];
+  world.mustRun({ afterMs: 60_000, open: cross });
+  world.mustRun({ afterMs: 60_000 - (world.timeMs % 60_000) });
+  const auction = (book: readonly Plan[], ...extra: readonly MarketOperation[]) => {
+    const cancels = [ALICE, BOB, CAROL].map((owner): Plan => [owner, cancelAll()]);
+    world.mustRun({ open: [...cancels, set({ auctionAtMs: world.timeMs + 20 }), ...book, ...extra.map((each): Plan => [CAROL, each])] });
+    const fills = world.run({}).events.filter((event) => event.type === "fill");
+    return { price: fills[0]?.price ?? 0, lots: lotsOf(fills) };
+  };
+  const price = fc.integer({ min: 996, max: 1_004 });
+  const limits = fc.array(fc.record({ price, size: fc.integer({ min: 2, max: 4 }) }), { minLength: 2, maxLength: 4 });
+  let moves = 0;
+  const property = fc.property(limits, limits, fc.constantFrom("buy", "sell"), price, (buys, sales, side, limit) => {
+    const book: readonly Plan[] = [
+      [ALICE, ...buys.map(({ price, size }, id) => order(id, "buy", price, size))],
+      [BOB, ...sales.map(({ price, size }, id) => order(id, "sell", price, size))],
+    ];
+    const alone = auction(book);
+    const steered = auction(book, order(1, side, limit, 2, { tillMs: world.timeMs + 15 }));
+    if (steered.lots !== alone.lots) return false;
+    if (steered.price === alone.price) return true;
+    moves++;
+    const sign = side === "buy" ? 1 : -1;
+    const reaches = (at: number): boolean => sign * (auction(book, order(1, side, at, 1)).price - steered.price) >= 0;
+    return [steered.price, steered.price - sign].some(reaches);
+  });
+  const at = (price: number, size: number) => ({ price, size });
+  // The first makes the buyers' surplus the greater one, and the second narrows the prices that have it.
+  const examples = [
+    [[at(1_004, 10), at(1_002, 3)], [at(997, 10), at(1_003, 4)], "buy", 1_002],
+    [[at(1_004, 4)], [at(996, 2)], "buy", 1_003],
+  ];
+  fc.assert(property, { seed: 71, numRuns: 30, examples });
+  t.ok(moves >= examples.length, `${moves} prices have moved`);
+});
+
 t.test("X82: orders that were accepted in a wider band still trade in the auction", async (t) => {
   const world = worldOf();
   world.mustRun({
