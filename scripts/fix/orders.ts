@@ -4,7 +4,7 @@
 import { formatGrains, formatPrice, formatSize } from "../../client/catalog.ts";
 import type { MarketChange } from "../../client/market_answers.ts";
 import type { GoneReason } from "../../types/markets/market_event.ts";
-import { type Fields, formatTime, type Message } from "./message.ts";
+import { type Fields, formatTime, type Message, parseTime } from "./message.ts";
 import {
   cancelRejectOf,
   describeOrder,
@@ -140,7 +140,8 @@ export class Orders {
   /** FX14. */
   #canReuse({ ClOrdID = "", TransactTime }: Fields, holder: Order): boolean {
     const isInUse = isLive(holder) && [holder, holder.request, holder.cancelRequest].some((each) => each?.fields.ClOrdID === ClOrdID);
-    const isRepeated = TransactTime !== undefined && TransactTime === holder.fields.TransactTime;
+    // A replacement has overwritten the times of the order's earlier requests.
+    const isRepeated = parseTime(TransactTime) <= parseTime(holder.fields.TransactTime);
     return !isInUse && !isRepeated && this.#store.isReleased(ClOrdID);
   }
 

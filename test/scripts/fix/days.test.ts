@@ -162,6 +162,19 @@ t.test("FX11, FX14: a file of release 0.3.0 opens, and its day is that of its la
   t.hasStrict(await answerTo(next, "F", cancelOf("2", "3")), { ExecType: "4" });
 });
 
+t.test("FX14: yesterday's order is a duplicate also after it was replaced", async (t) => {
+  const { client, at, logonAt } = await evening(t);
+  const first = { ...LIMIT, ClOrdID: "a", TransactTime: formatTime(Date.now()) };
+  await client.ask("D", first);
+  at(-5_000);
+  await client.ask("G", { ...LIMIT, ClOrdID: "b", OrigClOrdID: "a", TransactTime: formatTime(Date.now()) });
+  await client.hangUp();
+  at(1_000);
+  const next = await logonAt(1);
+  t.hasStrict(await answerTo(next, "D", first), { ExecType: "8", OrdRejReason: "6" });
+  t.hasStrict(await answerTo(next, "D", { ...first, TransactTime: formatTime(Date.now()) }), { ExecType: "0" });
+});
+
 t.test("FX13: NextExpectedMsgSeqNum brings what was missed, and stands for a ResendRequest in the answer", async (t) => {
   const { served, client, logonAt } = await evening(t);
   await client.hangUp();
