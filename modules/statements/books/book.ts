@@ -30,6 +30,12 @@ export interface Entry {
   readonly proof?: unknown;
 }
 
+/** BR22: an entry that a book lists and does not count, such as a pending one. Only the sign of its amount matters. */
+export interface Uncounted extends Pick<Entry, "reference" | "amount"> {
+  /** Set if it may be a return that is booked later. */
+  readonly asReturn?: Pick<Entry, "position" | "timeMs" | "isWholeDay" | "day"> | undefined;
+}
+
 /** A figure that a book states, and that its own entries do not lead to. */
 export interface Discrepancy {
   /** The figure, such as "the balance in line 12". */
@@ -55,8 +61,7 @@ export interface KnownBook {
   readonly discrepancies?: readonly Discrepancy[] | undefined;
   /** BR22: why the book may not be in the asset's currency, in the form of an entry's `doubt`. */
   readonly currencyDoubt?: string | undefined;
-  /** BR22: what the book lists and does not count, such as pending entries. Only the sign of an amount matters. */
-  readonly uncounted?: readonly Pick<Entry, "reference" | "amount">[] | undefined;
+  readonly uncounted?: readonly Uncounted[] | undefined;
   /** What the reader left out or assumed, as sentences. */
   readonly notes?: readonly string[] | undefined;
   /** JSON that reports carry as it is. */

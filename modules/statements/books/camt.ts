@@ -4,8 +4,9 @@
 
 import { InputError } from "../../../types/assets/units.ts";
 import { dayAt, UTC, zoneOf } from "../../oracles/prices/zones.ts";
-import { type Discrepancy, type Entry, lastMsOf, sumOf } from "./book.ts";
+import { type Discrepancy, type Entry, lastMsOf, sumOf, type Uncounted } from "./book.ts";
 import { type BookContent, type Posting, quoted, type ReadOptions, shortened, textOf, wantedCurrencyOf } from "./reading.ts";
+import { GERMAN_RETURN_CODES, mayBeReturn } from "./returns.ts";
 import { type Booking, entriesIn, joinStatements, type Statement } from "./statements.ts";
 import { referenceOf, type Time, timeOf, unitsOf, valueError } from "./values.ts";
 import { childrenOf, findElements, textAt } from "./xml.ts";
@@ -78,7 +79,7 @@ function statementOf(source: Source, options: Options): Statement {
     const what = `the ${which} balance of ${name}`;
     return balance !== undefined && isOwn(balance) ? { what, balance: amountOf(balance, what, options) } : undefined;
   };
-  const [bookings, discrepancies, uncounted]: [Booking[], Discrepancy[], Pick<Entry, "reference" | "amount">[]] = [[], [], []];
+  const [bookings, discrepancies, uncounted]: [Booking[], Discrepancy[], Uncounted[]] = [[], [], []];
   const items = childrenOf(node, "Ntry");
   // A notification is sent when its entries are booked, and need not date them.
   const notified = message.kind === "notification" ? createdOf(source, options) : undefined;
@@ -88,6 +89,7 @@ function statementOf(source: Source, options: Options): Statement {
     if (!/^(BOOK|PDNG|INFO|FUTR)$/.test(status)) throw valueError({ text: status, position }, "is no status (Sts) that is known here");
     const booking = status === "BOOK" && isOwn(item) ? bookingOf(item, { position, notified }, options) : undefined;
     if (booking === undefined || booking.isUnsplit) for (const each of referencesIn(item)) uncounted.push(each);
+    if (status !== "BOOK") for (const each of pendingReturnOf(item, position, options)) uncounted.push(each);
     if (booking === undefined) {
       omissions.push(status === "BOOK" ? "Entries left out for their currency" : "Entries left out as not booked");
       continue;
@@ -141,11 +143,26 @@ const referencesIn = (item: unknown): Pick<Entry, "reference" | "amount">[] =>
     amount: (textAt(payment, "CdtDbtInd") ?? textAt(item, "CdtDbtInd")) === "DBIT" ? -1n : 1n,
   }));
 
+/** None unless the entry may be a return. One without a date may follow any payment. */
+function pendingReturnOf(item: unknown, position: string, options: Options): Uncounted[] {
+  const payments = childrenOf(item, "NtryDtls", "TxDtls");
+  const reference = payments.length === 1 ? referencesIn(item)[0]?.reference : undefined;
+  if (![item, ...payments].some(isReturn) && !mayBeReturn(textsOf(item, payments), reference)) return [];
+  const time = dateAt(item, ["BookgDt"], position, options) ?? { timeMs: Number.MAX_SAFE_INTEGER };
+  return [{ reference, amount: textAt(item, "CdtDbtInd") === "DBIT" ? -1n : 1n, asReturn: { position, ...time } }];
+}
+
+const textsOf = (item: unknown, payments: readonly unknown[]): (string | undefined)[] => [
+  textAt(item, "AddtlNtryInf"),
+  ...payments.flatMap((payment) => [textAt(payment, "AddtlTxInf"), textAt(payment, "RmtInf", "Ustrd")]),
+];
+
 /** Of an entry or a payment. Many banks mark a return only by its reason (RtrInf) or its transaction code. */
 const isReturn = (node: unknown): boolean =>
   /^(true|1)$/.test(textAt(node, "RvslInd") ?? "") ||
   childrenOf(node, "RtrInf").some((each) => each !== "") ||
-  RETURN_CODES.test(textAt(node, "BkTxCd", "Domn", "Fmly", "SubFmlyCd") ?? "");
+  RETURN_CODES.test(textAt(node, "BkTxCd", "Domn", "Fmly", "SubFmlyCd") ?? "") ||
+  GERMAN_RETURN_CODES.includes(/^N[A-Z\d]{3}\+(\d{3})\b/.exec(textAt(node, "BkTxCd", "Prtry", "Cd") ?? "")?.[1] ?? "");
 
 /** The amount of an entry or a balance. The indicator of a reversal is already that of its own effect. */
 function amountOf(node: unknown, position: string, options: Options, direction = textAt(node, "CdtDbtInd") ?? ""): bigint {
@@ -179,7 +196,10 @@ function bookingOf(
     ]);
     const suffix = number === undefined ? "" : `.${number}`;
     const id = bankId === undefined ? undefined : shortened(bankId) + suffix;
-    return { position: position + suffix, id, ...time, amount: units, reference, isReversal, text };
+    const mayBeReversal = mayBeReturn(textsOf(item, payment === undefined ? payments : [payment]), reference);
+    const isContradicted = textAt(payment, "CdtDbtInd") === (units < 0n ? "CRDT" : "DBIT");
+    const doubt = isContradicted ? "its details give the other direction" : undefined;
+    return { position: position + suffix, id, ...time, amount: units, reference, isReversal, mayBeReversal, doubt, text };
   };
   const isBatch = payments.length > 1 || Number(textAt(item, "NtryDtls", "Btch", "NbOfTxs")) > 1;
   if (!isBatch) return { amount, entries: [entryOf(payments[0], amount)], isUnsplit: false };

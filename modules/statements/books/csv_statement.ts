@@ -5,7 +5,7 @@ import { InputError } from "../../../types/assets/units.ts";
 import { parseCsv, SEPARATORS } from "../../oracles/prices/csv.ts";
 import { type Columns, columnsOf, hasOnlyRoleNames, isHeader, parseColumnChoice, type Role } from "./columns.ts";
 import { type BookContent, counted, quoted, type ReadOptions, shortened } from "./reading.ts";
-import type { Row } from "./rows.ts";
+import { PENDING, type Row } from "./rows.ts";
 import { readTable } from "./table.ts";
 import { isAmount, isTime, type Value } from "./values.ts";
 
@@ -20,6 +20,7 @@ const BALANCE_LABELS = {
 } as const;
 /** Only a date may follow a label, so that "Closing balance of loan 7" stays a payment. */
 const AFTER_LABEL = /^( (as of|as at|at|on|am|vom))?[\d ./:-]*$/i;
+const BOOKED_TITLE = /^(posted|booked|cleared|settled|completed|gebucht|transactions|ums(ä|ae)tze)/i;
 const TOTAL = /^((grand |sub-?)?totals?|sum|summe|gesamt)( (debits?|credits?|amount))?:?$/i;
 
 /** `savedMs` is when the file was written. Throws InputError that names the line. */
@@ -40,6 +41,7 @@ export function readCsvStatement(text: string, options: ReadOptions & { readonly
     });
   const remarks: Row[] = above.map((line, at) => ({ cells: cellsOf(line, separator), position: `line ${at + 1}` }));
   for (const row of remarks) if (row.cells.filter((cell) => isAmount(cell, options)).length === 1) takeBalance(row, row.cells);
+  let pendingTitle = remarks.reduce<string | undefined>((title, { cells }) => pendingTitleAfter(cells, title), undefined);
   const rows = below.flatMap(({ cells, line }): Row[] => {
     const row = { cells, position: `line ${line}` };
     if (cells[0] === names[0] && cells.join() === names.join()) return [];
@@ -48,7 +50,8 @@ export function readCsvStatement(text: string, options: ReadOptions & { readonly
         `line ${line} has ${cells.length} cells, and the header ${names.length}; name each column, and quote cells that hold a "${separator}"`,
       );
     if (takeBalance(row, balanceCellsOf(cells, columns))) return [];
-    if (!isRemark(cells, columns, options)) return [row];
+    if (!isRemark(cells, columns, options)) return [{ ...row, pendingTitle }];
+    pendingTitle = pendingTitleAfter(cells, pendingTitle);
     remarks.push(row);
     return [];
   });
@@ -69,6 +72,13 @@ export function readCsvStatement(text: string, options: ReadOptions & { readonly
     cutOffMs: Math.min(days?.lastMs ?? Infinity, options.savedMs),
     notes: [...(book.notes ?? []), ...counted("Lines left out as totals or remarks", remarks.length - above.length)],
   };
+}
+
+/** BR91: a title such as "Pending transactions" holds until one such as "Posted transactions". */
+function pendingTitleAfter(cells: readonly string[], title: string | undefined): string | undefined {
+  const [text = "", ...others] = cells.filter(Boolean);
+  if (others.length > 0 || /\d/.test(text)) return title;
+  return PENDING.test(text) ? text : BOOKED_TITLE.test(text) ? undefined : title;
 }
 
 /** The header is the first line that names a time and an amount, and that decides the separator. */

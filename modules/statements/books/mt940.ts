@@ -8,6 +8,7 @@ import { type Entry, lastMsOf } from "./book.ts";
 import { parseColumnChoice } from "./columns.ts";
 import { detailsOf } from "./mt940_details.ts";
 import { type BookContent, type ReadOptions, shortened, textOf, wantedCurrencyOf } from "./reading.ts";
+import { mayBeReturn } from "./returns.ts";
 import { contentOf, joinStatements, type Statement } from "./statements.ts";
 import { referenceOf, type Time, timeOf, unitsOf, type Value, valueError } from "./values.ts";
 
@@ -172,6 +173,7 @@ function entryOf(line: Value, given: { readonly details: string; readonly curren
     amount: (side === "D" || side === "RC" ? -1n : 1n) * unitsOf(amount.replace(",", "."), line, options),
     reference,
     isReversal,
+    mayBeReversal: mayBeReturn([details.text, given.details.replaceAll("\n", ""), supplement], reference),
     doubt: isForeign ? `its funds code ${funds} is not the last letter of ${given.currency}` : undefined,
     text: textOf([isReversal ? "reversal" : "", details.party, reference === undefined ? named : "", details.text || supplement]),
   };

@@ -1,5 +1,7 @@
 /** BR93 The details of an entry in MT940 (:86:), which banks structure in numbered subfields, between slashes, or not at all. */
 
+import { GERMAN_RETURN_CODES } from "./returns.ts";
+
 export interface Details {
   /** The payer's end-to-end reference; undefined if there is none. */
   readonly endToEnd: string | undefined;
@@ -12,8 +14,6 @@ export interface Details {
 const CHARACTERS_MAX = 4_096;
 /** A subfield of this length may go on in the next. */
 const SUBFIELD_CHARACTERS = 27;
-/** German transaction codes of returned direct debits and transfers. */
-const RETURN_CODES = ["009", "059", "108", "109", "159"];
 const NO_REFERENCE = /^(NOTPROVIDED|NONREF|)$/i;
 
 export function detailsOf(lines: string): Details {
@@ -43,7 +43,7 @@ function numberedOf(joined: string, { code, separator }: { readonly code: string
     endToEnd: keywordIn(purpose, "EREF"),
     party: textAt(/^3[23]/),
     text: keywordIn(purpose, "SVWZ") || purpose || textAt(/^00/),
-    isReturn: separator === "?" && RETURN_CODES.includes(code),
+    isReturn: separator === "?" && GERMAN_RETURN_CODES.includes(code),
   };
 }
 

@@ -1,7 +1,7 @@
 /** BR22 Which missing entries a repair may pay. Where the chain may have the payment in another form, a person decides. */
 
 import type { AccountId } from "../../../types/ids.ts";
-import { type Entry, lastMsOf } from "./book.ts";
+import { type Entry, lastMsOf, type Uncounted } from "./book.ts";
 import type { Comparison } from "./compare.ts";
 
 /** A payment of the float. Its reference and direction name it for ever. */
@@ -25,10 +25,11 @@ export function repairsOf(
   const [onChain, outside] = [referencesIn(books.chain.entries), referencesIn(books.outside.entries)];
   const uncounted = referencesIn(books.outside.uncounted ?? []);
   const currencyDoubt = sharesPayment(books.chain.entries, books.outside.entries) ? undefined : books.outside.currencyDoubt;
-  const returns = latestReturnsOf(
-    [...breaks, ...timing].flatMap((each) => each.outside ?? []),
-    outside,
-  );
+  const unmatched = [...breaks, ...timing].flatMap((each) => each.outside ?? []);
+  const returns = latestReturnsOf([...unmatched, ...returnsAmong(books.outside.uncounted ?? [])], outside);
+  const nameless = unmatched.filter(({ reference, counterparty }) => reference === undefined && counterparty === undefined);
+  const latestNameless = new Map(nameless.sort((a, b) => a.timeMs - b.timeMs).map((entry) => [entry.amount, entry]));
+  const gaps = new Set(books.outside.discrepancies?.map(({ stated, computed }) => computed - stated));
   const unexpected = [...breaks, ...timing].flatMap((each) => ((each.becomes ?? each.class) === "unexpected" ? (each.chain ?? []) : []));
   const lookalikes = new Set(unexpected.map(({ amount, counterparty }) => `${amount} ${amount > 0n ? "" : counterparty}`));
   const decide = ({ reference, amount, counterparty, timeMs, doubt = currencyDoubt }: Entry): Repair | string => {
@@ -43,7 +44,12 @@ export function repairsOf(
     if ([onChain, outside, uncounted].some((keys) => keys.has(opposite))) return "its reference also occurs in the other direction";
     const returned = returns.get(!isCredit);
     if (returned !== undefined && lastMsOf(returned) >= timeMs) return `the return in ${returned.position} may have taken it back`;
-    return doubt ?? { reference, isCredit, to, amount: isCredit ? amount : -amount };
+    if (doubt !== undefined) return doubt;
+    const mirror = latestNameless.get(-amount);
+    if (mirror !== undefined && lastMsOf(mirror) >= timeMs)
+      return `${mirror.position} has the opposite amount and no reference, and may have taken it back`;
+    if (gaps.has(2n * amount)) return "a balance fits the other direction";
+    return { reference, isCredit, to, amount: isCredit ? amount : -amount };
   };
   return new Map(missing.map((entry) => [entry, decide(entry)]));
 }
@@ -53,6 +59,11 @@ function sharesPayment(chain: readonly Entry[], outside: readonly Entry[]): bool
   const payments = new Set(chain.flatMap(({ reference, amount }) => (reference === undefined ? [] : `${reference} ${amount}`)));
   return outside.some(({ reference, amount }) => payments.has(`${reference} ${amount}`));
 }
+
+const returnsAmong = (uncounted: readonly Uncounted[]): Entry[] =>
+  uncounted.flatMap(({ asReturn, reference, amount }) =>
+    asReturn === undefined ? [] : { ...asReturn, reference, amount, isReversal: true },
+  );
 
 /** By whether it is a credit, the latest return that does not name its original. Its amount says little, since it may include a fee. */
 function latestReturnsOf(entries: readonly Entry[], references: ReadonlyMap<string, number>): ReadonlyMap<boolean, Entry> {

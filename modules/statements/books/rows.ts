@@ -7,6 +7,8 @@ import type { Value } from "./values.ts";
 export interface Row {
   readonly position: string;
   readonly cells: readonly string[];
+  /** The title above it, if that says that the rows below are not booked. */
+  readonly pendingTitle?: string | undefined;
 }
 
 export interface Table {
@@ -23,6 +25,8 @@ export interface Table {
   readonly closing?: Value | undefined;
 }
 
+/** Those of `NOT_BOOKED` that may still be booked. */
+export const PENDING = /^(pending|pdng|(umsatz )?vorgemerkt|scheduled|ausstehend|en attente|pendiente|in behandeling)/i;
 export const NOT_BOOKED = new RegExp(
   "^(pending|pdng|vorgemerkt|umsatz vorgemerkt|scheduled|declined|denied|rejected|failed|expired|cancell?ed|reverted|void(ed)?|" +
     "ausstehend|abgelehnt|fehlgeschlagen|en attente|pendiente|in behandeling)$",
@@ -33,11 +37,8 @@ export const BOOKED = new RegExp(
     "abgeschlossen|terminé|completado|voltooid)$",
   "i",
 );
-/** Begins the type or the text of a row that takes a payment back. */
-export const RETURN =
-  /^((payment|ach|sepa|dd|direct debit|ls)[ _-])?(return(ed)?\b|revers(al|ed)|reverted|charge-?back|storn[oi]|retoure|r(ü|ue)ck(last|belast|buch))/i;
-export const DEBIT = /^(d|dr|db|dbit|d[eé]bit|debet|debito|s|soll|af|out|outgoing|outflow|withdrawal|ausgang|belastung|-)\.?$/i;
-export const CREDIT = /^(c|cr|crdt|cr[eé]dit|credito|h|haben|bij|in|incoming|inflow|deposit|eingang|gutschrift|\+)\.?$/i;
+export const DEBIT = /^(d|dr|db|dbit|d[eé]bito?|debet|s|soll|af|out|outgoing|outflow|withdrawal|ausgang|belastung|-)\.?$/i;
+export const CREDIT = /^(c|cr|crdt|cr[eé]dito?|h|haben|bij|in|incoming|inflow|deposit|eingang|gutschrift|\+)\.?$/i;
 
 /** Empty if no column has the role. */
 export function cellOf({ columns }: Table, { cells, position }: Row, role: Role): Value {

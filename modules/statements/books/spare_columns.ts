@@ -4,9 +4,10 @@
 import { InputError } from "../../../types/assets/units.ts";
 import { isMissing } from "../../oracles/prices/cells.ts";
 import { keyOf, parseColumnChoice, type Role } from "./columns.ts";
-import { codesOf, isCurrency, marksInName } from "./currencies.ts";
+import { codesOf, isCurrency, marksInName, scaleIn } from "./currencies.ts";
 import { listed, quoted, type ReadOptions, wantedCurrencyOf } from "./reading.ts";
-import { BOOKED, CREDIT, cellOf, DEBIT, NOT_BOOKED, nameOf, RETURN, type Row, type Table } from "./rows.ts";
+import { RETURN } from "./returns.ts";
+import { BOOKED, CREDIT, cellOf, DEBIT, NOT_BOOKED, nameOf, type Row, type Table } from "./rows.ts";
 import { signedTextOf } from "./values.ts";
 
 interface Spare {
@@ -25,11 +26,16 @@ const CURRENCY_NAME =
   /currency|ccy|wa?e?hrung|^(cur|curr|whg|munt|muntsoort|valuta|valutacode|moneda|moeda|divisa|waluta|mena|monn|asset|coin)$/;
 /** Of another amount than the one that was booked. */
 const OTHER_CURRENCY_NAME = /orig|foreign|fremd|local|fee|conver|exchange|fx|instructed|source|target|urspr/;
-const STATUS_NAME = /status|^(statut|etat|estado|stato|result|outcome)$|(payment|transaction|booking)state/;
+const STATUS_NAME =
+  /status|^(statut|etat|estado|stato|situacao|situacion|stan|stav|tila|durum|result|outcome)$|(payment|transaction|booking)state/;
 const ACCOUNT_NAME = /^((bank|own)?account(number|no|id|name|iban)?|rekening(nummer)?|ibanbban|auftraggeberkonto|konto|compte|product)$/;
 /** A column of such a name says yes or no, or holds the amount that was taken back. */
 const TAKEN_BACK_NAME =
-  /^(is|amount)?(pending|failed|reversed|reversal|returned|refunded|disputed|cancell?ed|cancellation|void(ed)?|storno)/;
+  /^(is|amount)?(pending|failed|reversed|reversal|returned|refunded|disputed|cancell?ed|cancellation|void(ed)?|storno)|^(failure|return|reject(ion)?|decline)(code|reason|message)|^(refund|chargeback)(amount)?$/;
+/** A column of such a name says no for a row that moved no money. */
+const DONE_NAME = /^(is)?(captured|booked|cleared|settled|posted|paid|success(ful)?|succeeded|livemode)$/;
+/** Its codes are mostly those of what was traded, and not of what was paid. */
+const INSTRUMENT_NAME = /^(symbol|ticker|instrument|security|underlying)$/;
 const NO = /^([-+]?\p{Sc}?[0.,]*|f|false|n|no|nein|non|nee|ne)$/iu;
 const UNSETTLED = /^(memo|(on )?hold|held|authori[sz](ed|ation)|processing|unpaid|refunded|disputed)$/i;
 
@@ -86,8 +92,11 @@ function directionIn(spares: readonly Spare[], table: Table, options: ReadOption
 
 function currencyIn(spares: readonly Spare[], table: Table, options: ReadOptions): Spare | undefined {
   if ((["amount", "debit", "credit"] as const).some((role) => marksInName(nameOf(table, role), options).length > 0)) return undefined;
+  // "FR", "KR" and "FT" are also countries and transaction codes.
+  const fits = ({ key }: Spare, value: string): boolean =>
+    isCurrency(value.toUpperCase(), options) && (CURRENCY_NAME.test(key) || !/^[A-Z]{2}$/.test(value));
   const fitting = spares.filter(
-    (each) => !OTHER_CURRENCY_NAME.test(each.key) && holdsOnly(each, (value) => isCurrency(value.toUpperCase(), options)),
+    (each) => !OTHER_CURRENCY_NAME.test(each.key) && !INSTRUMENT_NAME.test(each.key) && holdsOnly(each, (value) => fits(each, value)),
   );
   const named = fitting.filter(({ key }) => CURRENCY_NAME.test(key));
   if (named.length === 1) return named[0];
@@ -106,6 +115,17 @@ export interface SpareFindings {
   doubtOf(row: Row, amount: bigint): string | undefined;
 }
 
+/** A single letter may mean anything. */
+const isDirectionWord = (text: string): boolean => text.length > 1 && (DEBIT.test(text) || CREDIT.test(text));
+const hasFigure = (text: string): boolean => /[1-9]/.test(text);
+
+/** For a column that says "cents", or how many of the amount's digits are decimals. */
+function unitChecksOf({ at, name, key }: Spare) {
+  const doubt = `the column ${quoted(name)} may give a unit (state it with --unit)`;
+  if (/^(amount|currency)?(exponent|decimals|scale)$/.test(key)) return [{ at, doubt, isDoubtful: hasFigure }];
+  return /^(amount|currency)?(units?|einheit)$/.test(key) ? [{ at, doubt, isDoubtful: (text: string) => scaleIn(text) !== undefined }] : [];
+}
+
 /** `table` has only the rows that count. */
 export function findInSpares(table: Table, options: ReadOptions): SpareFindings {
   const [choice, spares] = [parseColumnChoice(options.columns), sparesOf(table)];
@@ -120,15 +140,23 @@ export function findInSpares(table: Table, options: ReadOptions): SpareFindings 
       UNSETTLED.test(text) ||
       (STATUS_NAME.test(key) && (RETURN.test(text) || (status === undefined && !BOOKED.test(text)))) ||
       (TAKEN_BACK_NAME.test(key) && !NO.test(text)) ||
-      (/^(is)?(captured|booked|cleared|settled|posted)$/.test(key) && NO.test(text));
+      (DONE_NAME.test(key) && NO.test(text));
     const contradicts = (text: string, _: Row, amount: bigint): boolean => (amount > 0n ? DEBIT : CREDIT).test(text);
     const isOther = (text: string, row: Row): boolean => text.toUpperCase() !== cellOf(table, row, "currency").text.toUpperCase();
+    const isForeign = (text: string): boolean => isCurrency(text, options) && !codesOf(text).includes(wantedCurrencyOf(options));
     return [
       ...(options.booked === undefined ? check("status", "may say that it is not booked, or was taken back", isUnbooked) : []),
-      ...(direction === undefined && options.debitWords === undefined && (key === "type" || DIRECTION_NAME.test(key))
+      ...(direction === undefined &&
+      options.debitWords === undefined &&
+      (key === "type" || DIRECTION_NAME.test(key) || holdsOnly(spare, isDirectionWord))
         ? check("direction", "contradicts its sign", contradicts)
         : []),
       ...(key !== "" && key === keyOf(nameOf(table, "currency")) ? check("currency", "stands twice, with two currencies", isOther) : []),
+      ...(INSTRUMENT_NAME.test(key) && table.columns.currency === undefined
+        ? check("currency", "may give another currency", isForeign)
+        : []),
+      ...(/(fees?|feeamount|gebue?hr(en)?)$/.test(key) && !choice.has("amount") ? check("fee", "may hold a fee", hasFigure) : []),
+      ...(options.scale === undefined ? unitChecksOf(spare) : []),
     ];
   });
   const accounts = spares.find((each) => ACCOUNT_NAME.test(each.key) && stated(each).length > 1);
@@ -139,6 +167,8 @@ export function findInSpares(table: Table, options: ReadOptions): SpareFindings 
         ? undefined
         : `the column ${quoted(accounts.name)} may name several accounts (choose one with --statement-account, or add --columns account=)`,
     doubtOf: (row, amount) =>
-      checks.find(({ at, isDoubtful }) => !isMissing(row.cells[at] ?? "") && isDoubtful(row.cells[at] ?? "", row, amount))?.doubt,
+      row.pendingTitle !== undefined && !choice.has("status")
+        ? `it stands below ${quoted(row.pendingTitle)} (--columns status= ignores that)`
+        : checks.find(({ at, isDoubtful }) => !isMissing(row.cells[at] ?? "") && isDoubtful(row.cells[at] ?? "", row, amount))?.doubt,
   };
 }

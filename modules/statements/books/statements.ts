@@ -1,7 +1,7 @@
 /** BR28 Joins a bank's statements, in camt or MT940, into one book: of one account and currency, in order, and each entry once. */
 
 import { InputError } from "../../../types/assets/units.ts";
-import { DAY_MS, type Discrepancy, type Entry, type KnownBook } from "./book.ts";
+import { DAY_MS, type Discrepancy, type Entry, type KnownBook, lastMsOf } from "./book.ts";
 import {
   type BookContent,
   balancesOf,
@@ -73,19 +73,21 @@ export function joinStatements(read: Iterable<Statement>, options: ReadOptions &
   );
   const [entries, last] = [statements.flatMap(entriesIn), statements.at(-1)];
   const isStated = options.currency !== undefined || statements.every(({ currencies }) => currencies.length > 0);
+  const coveredMs = statements.reduce((latest, { cutOffMs }) => Math.max(latest, cutOffMs), 0);
+  const leftOut = lesser.flatMap(entriesIn).map((entry) => {
+    const isLaterReturn = (entry.isReversal || entry.mayBeReversal) && lastMsOf(entry) > coveredMs;
+    return { ...entry, asReturn: isLaterReturn ? entry : undefined };
+  });
   return {
     ...balances,
     entries,
     discrepancies: [...statements.flatMap(({ discrepancies }) => discrepancies), ...balances.discrepancies],
     fromMs: statements.reduce((first, { fromMs }) => Math.min(first, fromMs), Infinity),
-    cutOffMs: Math.min(
-      options.savedMs,
-      statements.reduce((latest, { cutOffMs }) => Math.max(latest, cutOffMs), 0),
-    ),
+    cutOffMs: Math.min(options.savedMs, coveredMs),
     currencyDoubt: isStated
       ? undefined
       : `the book does not say that it is in ${wantedCurrencyOf(options)} (state its currency with --currency)`,
-    uncounted: [...chosen.flatMap(({ uncounted }) => uncounted), ...lesser.flatMap(entriesIn)],
+    uncounted: [...chosen.flatMap(({ uncounted }) => uncounted), ...leftOut],
     notes: [
       ...counted("Statements left out for another account or currency", all.length - chosen.length),
       ...counted("Statements left out as copies", ofKind.length - sorted.length),

@@ -18,7 +18,8 @@ import {
   textOf,
   wantedCurrencyOf,
 } from "./reading.ts";
-import { BOOKED, cellOf, DEBIT, NOT_BOOKED, nameOf, RETURN, type Row, type Table, wordSetOf } from "./rows.ts";
+import { mayBeReturn, RETURN } from "./returns.ts";
+import { BOOKED, cellOf, DEBIT, NOT_BOOKED, nameOf, PENDING, type Row, type Table, wordSetOf } from "./rows.ts";
 import { findInSpares, withSpareRoles } from "./spare_columns.ts";
 import { amountsOf, checkBalances, feeOf } from "./table_amounts.ts";
 import { currenciesOf, scaleOf, unitDoubtOf, zoneReaderOf } from "./table_units.ts";
@@ -159,8 +160,13 @@ function bookedOf(table: Table, options: ReadOptions): readonly Row[] {
 function uncountedOf(table: Table, booked: ReadonlySet<Row>, options: ReadOptions): NonNullable<KnownBook["uncounted"]> {
   const debitWords = wordSetOf(options.debitWords ?? "-");
   return table.rows.flatMap((row) => {
-    const reference = booked.has(row) ? undefined : referenceOf(cellOf(table, row, "reference").text);
-    if (reference === undefined) return [];
+    if (booked.has(row)) return [];
+    const reference = referenceOf(cellOf(table, row, "reference").text);
+    const isPending = (["status", "time"] as const).some((role) => PENDING.test(cellOf(table, row, role).text));
+    // It will be booked after all rows that are.
+    const asReturn =
+      isPending && mayBeReturn(row.cells, reference) ? { position: row.position, timeMs: Number.MAX_SAFE_INTEGER } : undefined;
+    if (reference === undefined && asReturn === undefined) return [];
     const words = [cellOf(table, row, "direction").text, cellOf(table, row, "type").text];
     const number = signedTextOf(cellOf(table, row, "amount").text, options);
     const isDebit =
@@ -168,7 +174,7 @@ function uncountedOf(table: Table, booked: ReadonlySet<Row>, options: ReadOption
       /[1-9]/.test(cellOf(table, row, "debit").text) ||
       words.some((word) => DEBIT.test(word) || debitWords.has(word.toLowerCase()));
     const amounts = RETURN.test(cellOf(table, row, "status").text) ? [-1n, 1n] : [isDebit ? -1n : 1n];
-    return amounts.map((amount) => ({ reference, amount }));
+    return amounts.map((amount) => ({ reference, amount, asReturn }));
   });
 }
 
@@ -183,5 +189,14 @@ function entryOf(table: Table, row: Row, figures: Time & Pick<Entry, "amount">):
   ]);
   const id = shortened(cellOf(table, row, "id").text) || undefined;
   const isReversal = RETURN.test(type) || undefined;
-  return { position: row.position, id, ...figures, reference, counterparty, isReversal, mayBeReversal: RETURN.test(description), text };
+  return {
+    position: row.position,
+    id,
+    ...figures,
+    reference,
+    counterparty,
+    isReversal,
+    mayBeReversal: mayBeReturn(row.cells, reference),
+    text,
+  };
 }

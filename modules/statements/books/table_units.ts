@@ -17,6 +17,8 @@ export interface RowCurrency {
 
 const FIGURES = ["amount", "debit", "credit"] as const;
 const CURRENCY_LABEL = /currency|w(ä|ae)hrung|devise|valuta|moneda|\b(amounts?|figures|values|betr(ä|ae)ge|montants) .*\b(in|en)\b/i;
+/** As in "Statement in CHF" or "Account 123 (CHF)". */
+const TITLE_CURRENCY = /(?:statement|account|konto|auszug|relevé|compte).*?(?: [ie]n |\()([a-z]{3})\b/i;
 const UNIT_LABEL = /\b(amounts?|figures|values|betr(ä|ae)ge|angaben|montants|units?)\b|^\(?(in|en) |^\(?\S+\)?$/i;
 const ZONE_LABEL = /^(?:time ?zone|zeitzone|(?:all )?times (?:are )?in)\b[: ]*(.+)$/i;
 
@@ -59,6 +61,8 @@ function marksAround({ remarks = [], opening, closing }: Table, options: ReadOpt
     cells.flatMap((cell) => {
       const last = cell.replace(/^.*:\s*|^.*\((?=\S+\)$)|\)$/gs, "");
       if (CURRENCY_LABEL.test(cell)) return splitCurrency(cell, options).marks;
+      const titled = TITLE_CURRENCY.exec(cell)?.[1] ?? "";
+      if (isCurrency(titled, options)) return [titled];
       return isCurrency(last, options) || isAmount(last, options) ? splitCurrency(last, options).marks : [];
     }),
   );

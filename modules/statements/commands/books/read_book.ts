@@ -41,7 +41,7 @@ function oppositeOf(content: BookContent): BookContent {
     opening: opening === undefined ? undefined : -opening,
     closing: closing === undefined ? undefined : -closing,
     unlisted: -unlisted,
-    uncounted: uncounted.map(({ reference, amount }) => ({ reference, amount: -amount })),
+    uncounted: uncounted.map((each) => ({ ...each, amount: -each.amount })),
     discrepancies: discrepancies.map(({ what, stated, computed }) => ({ what, stated: -stated, computed: -computed })),
     notes: [...notes, "Its amounts and balances are shown with the opposite sign."],
   };
