@@ -32,7 +32,7 @@ export function repairsOf(
   const gaps = new Set(books.outside.discrepancies?.map(({ stated, computed }) => computed - stated));
   const unexpected = [...breaks, ...timing].flatMap((each) => ((each.becomes ?? each.class) === "unexpected" ? (each.chain ?? []) : []));
   const lookalikes = new Set(unexpected.map(({ amount, counterparty }) => `${amount} ${amount > 0n ? "" : counterparty}`));
-  const decide = ({ reference, amount, counterparty, timeMs, doubt = currencyDoubt }: Entry): Repair | string => {
+  const decide = ({ reference, amount, counterparty, timeMs, isReversal, doubt = currencyDoubt }: Entry): Repair | string => {
     if (reference === undefined) return "it has no reference";
     const isCredit = amount > 0n;
     const [key, opposite] = [keyOfRepair({ reference, isCredit }), keyOfRepair({ reference, isCredit: !isCredit })];
@@ -45,6 +45,7 @@ export function repairsOf(
     const returned = returns.get(!isCredit);
     if (returned !== undefined && lastMsOf(returned) >= timeMs) return `the return in ${returned.position} may have taken it back`;
     if (doubt !== undefined) return doubt;
+    if (isReversal === true) return "it takes back a payment that neither book has";
     const mirror = latestNameless.get(-amount);
     if (mirror !== undefined && lastMsOf(mirror) >= timeMs)
       return `${mirror.position} has the opposite amount and no reference, and may have taken it back`;

@@ -156,9 +156,10 @@ function bookedOf(table: Table, options: ReadOptions): readonly Row[] {
   });
 }
 
-/** BR22: the references and directions of the rows that are not booked. A row whose status is a return may repeat its original's sign. */
+/** BR22: the references and directions of the rows that are not booked. A row that has failed or was returned may repeat its original's sign. */
 function uncountedOf(table: Table, booked: ReadonlySet<Row>, options: ReadOptions): NonNullable<KnownBook["uncounted"]> {
   const debitWords = wordSetOf(options.debitWords ?? "-");
+  const later = laterThanBooked(table, booked, options);
   return table.rows.flatMap((row) => {
     if (booked.has(row)) return [];
     const reference = referenceOf(cellOf(table, row, "reference").text);
@@ -173,9 +174,24 @@ function uncountedOf(table: Table, booked: ReadonlySet<Row>, options: ReadOption
       (options.unsigned === "debit" ? !number.startsWith("+") : number.startsWith("-")) ||
       /[1-9]/.test(cellOf(table, row, "debit").text) ||
       words.some((word) => DEBIT.test(word) || debitWords.has(word.toLowerCase()));
-    const amounts = RETURN.test(cellOf(table, row, "status").text) ? [-1n, 1n] : [isDebit ? -1n : 1n];
+    const isTakenBack = RETURN.test(cellOf(table, row, "status").text) || (!isPending && later.has(row));
+    const amounts = isTakenBack ? [-1n, 1n] : [isDebit ? -1n : 1n];
     return amounts.map((amount) => ({ reference, amount, asReturn }));
   });
+}
+
+/** The rows that are not booked and come after a booked one with their reference. An earlier one was only an attempt. */
+function laterThanBooked(table: Table, booked: ReadonlySet<Row>, options: ReadOptions): ReadonlySet<Row> {
+  const referenceAt = (row: Row): number | undefined => referenceOf(cellOf(table, row, "reference").text);
+  const places = new Map([...booked].map((row, at) => [referenceAt(row), at]));
+  const isDated = (row: Row): boolean => /\d/.test(cellOf(table, row, "time").text);
+  const others = table.rows.filter((row) => !booked.has(row) && referenceAt(row) !== undefined && places.has(referenceAt(row)));
+  const dated = others.filter(isDated);
+  if (dated.length === 0) return new Set(others);
+  const { times } = timesOf({ ...table, rows: [...booked, ...dated] }, options);
+  const msAt = (at: number | undefined): number => (times[at as number] as Time).timeMs;
+  const earlier = new Set(dated.filter((row, at) => msAt(booked.size + at) <= msAt(places.get(referenceAt(row)))));
+  return new Set(others.filter((row) => !earlier.has(row)));
 }
 
 function entryOf(table: Table, row: Row, figures: Time & Pick<Entry, "amount">): Entry {

@@ -83,3 +83,11 @@ t.test("BR90, BR92: titles, balances and marks that contradict a row", async (t)
   t.match(ofCsv("Date,Amount (EUR),Reference,Balance\n@,0,,970\n#,+30,3,940"), /^a balance fits the other direction/);
   t.match(ofCamt([creditOf({ CdtDbtInd: "DBIT" })]), /^its details give the other direction/);
 });
+
+t.test("BR22: a row that has failed under the same reference, and a reversal without its original, are left to a person", async (t) => {
+  const both = (status) => ofCsv(`${HEADER},Status\n@,+50,EUR,1,paid\n#,+50,EUR,1,${status}`);
+  for (const status of ["failed", "cancelled"]) t.match(both(status), /^its reference also occurs/, status);
+  t.match(both("pending"), PAYS);
+  const text = ":20:X\n:60F:C260104EUR0,\n:61:260105RD50,NTRF1\n:62F:C260105EUR50,";
+  t.match(firstOf(readMt940([{ text, prefix: "" }], OPTIONS)), /^it takes back/);
+});
