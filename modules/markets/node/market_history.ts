@@ -4,6 +4,7 @@ import { receiptPairs, rootOfPairs } from "../../../ledger/tables/merkle_list.ts
 import { wasmPairHasher } from "../../../ledger/tables/pair_hasher_wasm.ts";
 import type { TransactionReceipt } from "../../../types/application.ts";
 import { bytesEqual } from "../../../types/bytes.ts";
+import { createBoundedMap } from "../../../types/collections/bounded_map.ts";
 import { type AccountId, Height } from "../../../types/ids.ts";
 import { MARKET_EVENT_BYTES, type MarketEvent } from "../../../types/markets/market_event.ts";
 import { EVENTS_DEPTH, type MarketEventProof, RECEIPTS_DEPTH, type ReceiptProof } from "../../../types/markets/market_proof.ts";
@@ -194,15 +195,22 @@ function currentReadsOf(events: MarketEvents, recorder: MarketRecorder): Pick<Ma
   };
 }
 
+const PATHS_MAX = 16;
+
 const receiptsRootOf = (receipts: readonly TransactionReceipt[]): Uint8Array =>
   rootOfPairs(receiptPairs(receipts), { depth: RECEIPTS_DEPTH, hasher: wasmPairHasher });
 
 function proversOf(events: MarketEvents, recorder: MarketRecorder): Pick<MarketHistory, "prove" | "proveReceipt"> {
+  // The senders of one block ask for their proofs together, under the same header.
+  const paths = createBoundedMap<string, readonly Uint8Array[]>(PATHS_MAX);
+
   function entryAt(height: Height, historyCount: number) {
     // The proof needs the queued blocks too.
     recorder.flush();
     const block = recorder.blockAt(height);
-    const historySiblings = block && siblingsOfEntry(events, { height, count: historyCount });
+    const key = `${height}/${historyCount}`;
+    const historySiblings = block && (paths.get(key) ?? siblingsOfEntry(events, { height, count: historyCount }));
+    if (historySiblings !== undefined) paths.set(key, historySiblings);
     return block && historySiblings && { block, inHistory: { height, historyCount, historySiblings } };
   }
 

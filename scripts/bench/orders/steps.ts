@@ -34,10 +34,10 @@ export const STEPS: Readonly<Record<string, Step>> = {
   "buy() when idle": { client: "buy", arrivals: { type: "idle" } },
   "open buy() at 20/s": { client: "openBuy", arrivals: at(20) },
   "open buy() at 200/s": { client: "openBuy", arrivals: at(200) },
+  "transfers in batches": { client: "batch", arrivals: closed(1, 32) },
   HTTP: { client: "http", arrivals: closed(2) },
   links: { client: "link", arrivals: closed(32), withoutLinks: "HTTP" },
   "links, 8 a turn": { client: "joined", arrivals: closed(12, 8), withoutLinks: "HTTP" },
-  "transfers in batches": { client: "batch", arrivals: closed(1, 32) },
   "links, no tables": { client: "link", arrivals: closed(32), withoutLinks: "HTTP", isWithoutTables: true },
 };
 

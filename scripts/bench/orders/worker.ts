@@ -34,10 +34,10 @@ globalThis.fetch = (...request) => {
 async function runSteps(venue: Venue, { steps, seconds, warmUpSeconds }: StepsPlan): Promise<StepResults> {
   const { signal } = venue;
   const sendersOf = createSenders(venue);
-  const warming = warmUpSeconds === 0 ? [] : stepsFor(["HTTP", "links"], venue);
+  const warming = warmUpSeconds === 0 ? [] : stepsFor(["HTTP", "links", ...steps.filter((name) => name === "buy()")], venue);
   for (const [, { client }] of warming)
     await runLoad(sendersOf(client), {
-      arrivals: { type: "closed", turns: 2, orders: 1 },
+      arrivals: { type: "closed", turns: client === "buy" ? 1 : 2, orders: 1 },
       seconds: warmUpSeconds / warming.length,
       signal,
     });
