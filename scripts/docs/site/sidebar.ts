@@ -14,27 +14,54 @@ const inFolder = (folder: string, names: string): string[] => names.split(" ").m
 
 export const CHAPTERS: readonly Chapter[] = [
   { title: "Start", pages: ["docs/index.md", "docs/quick-start.md"] },
-  { title: "Concepts", pages: inFolder("concepts", "finality ledger deposits encrypted-mempool builders trust glossary") },
   {
-    title: "Build",
-    pages: inFolder(
-      "build",
-      "testnet client transfers events verify trading perpetuals options lending guards surveillance ccxt fix reconcile outside-books bundles namespaces blobs programs writing-programs private-transfers hidden channels rollups gateway modules applications http order-links dashboard",
-    ),
+    title: "Run a cluster and break it",
+    pages: [
+      ...inFolder("build", "testnet dashboard"),
+      ...inFolder("concepts", "finality"),
+      ...inFolder("chaos", "faults scenarios reports simulator attacks profit"),
+    ],
+  },
+  {
+    title: "Build an application",
+    pages: [
+      ...inFolder("build", "applications modules"),
+      ...inFolder("concepts", "ledger deposits encrypted-mempool trust"),
+      ...inFolder("build", "client transfers events verify http gateway programs writing-programs namespaces"),
+    ],
   },
   {
     title: "Run a venue",
-    pages: inFolder("venue", "launch venue-file markets feeds price-sources perpetuals settlement bridges shards fees genesis rent keys"),
+    pages: [
+      ...inFolder("venue", "launch venue-file genesis keys markets feeds price-sources perpetuals"),
+      ...inFolder("build", "surveillance"),
+      ...inFolder("venue", "fees rent settlement bridges"),
+      ...inFolder("build", "reconcile outside-books"),
+    ],
   },
-  { title: "Chaos testing", pages: inFolder("chaos", "faults scenarios reports simulator attacks profit") },
   {
-    title: "Operate",
-    pages: inFolder(
-      "operate",
-      "network install deploy node monitoring validators slashing state-sync pruning shared-checks restore builder upgrades fast-finality releases new-chain",
-    ),
+    title: "Operate a venue's validators",
+    pages: [
+      ...inFolder(
+        "operate",
+        "network install deploy node monitoring validators slashing state-sync pruning restore new-chain fast-finality shared-checks",
+      ),
+      ...inFolder("concepts", "builders"),
+      ...inFolder("operate", "builder upgrades releases"),
+    ],
   },
-  { title: "Reference", pages: inFolder("reference", "commands configuration venue genesis rpc result-codes costs metrics sdk") },
+  { title: "Trade", pages: [...inFolder("build", "trading perpetuals options lending guards ccxt fix order-links bundles")] },
+  {
+    title: "Experimental modules",
+    pages: [...inFolder("venue", "shards"), ...inFolder("build", "rollups blobs channels private-transfers hidden")],
+  },
+  {
+    title: "Reference",
+    pages: [
+      ...inFolder("concepts", "glossary"),
+      ...inFolder("reference", "commands configuration venue genesis rpc result-codes costs metrics sdk"),
+    ],
+  },
   { title: "Protocol", pages: inFolder("protocol", "consensus ledger sealing network storage") },
   { title: "Design", pages: ["docs/ARCHITECTURE.md", "docs/design/decisions.md", "docs/design/speed.md"] },
   { title: "Project", pages: ["CONTRIBUTING.md", "CHANGELOG.md"] },
