@@ -1,19 +1,12 @@
 /** The SDK as one module: `import { createClient } from "sealstone"`. */
 
-export { symbols } from "../types/assets/symbols.ts";
-export { costAt, type FeeDimension, type PerDimension } from "../types/fees/prices.ts";
-export type { FeeQuote } from "../types/fees/routes.ts";
-export { gasSlot } from "../types/fees/work.ts";
-export { type AccountId, type BlockHash, type ChainId, Height, type TransactionHash } from "../types/ids.ts";
-export { type BlackInput, price as blackPrice } from "../types/options/black.ts";
-export { type Greeks, greeks as blackGreeks, impliedVolatility } from "../types/options/greeks.ts";
-export { SURFACE_POINTS } from "../types/options/series.ts";
-export type { Operation } from "../types/transactions/transaction.ts";
-export { type AccountProofFlaw, type ProvenAccount, verifyAccount } from "./account_proof.ts";
-export type { AccountStatus, ExecutedStatus, KeyProof, NodeStatus, SealingAnswer, SubmitOutcome, TransactionStatus } from "./answers.ts";
-export { type BlobCode, type BlobContent, type BlobsClient, type BlobView, blobs, type StoredBlob } from "./blobs/index.ts";
-export { createSamplingLightClient as createLightClient, type ProvenSampling, type SamplingLightClient } from "./blobs/light.ts";
-export type { BlobSample, SampleOptions, Sampling } from "./blobs/sampling.ts";
+export { type BlobCode, type BlobContent, type BlobsClient, type BlobView, blobs, type StoredBlob } from "../modules/blobs/client/index.ts";
+export {
+  createSamplingLightClient as createLightClient,
+  type ProvenSampling,
+  type SamplingLightClient,
+} from "../modules/blobs/client/light.ts";
+export type { BlobSample, SampleOptions, Sampling } from "../modules/blobs/client/sampling.ts";
 export {
   type Bridge,
   type BridgeCall,
@@ -32,7 +25,136 @@ export {
   type RelayerOptions,
   type Routed,
   startRelayer,
-} from "./bridges/index.ts";
+} from "../modules/bridges/client/index.ts";
+export {
+  type Channel,
+  type ChannelBalances,
+  type ChannelClosing,
+  type ChannelOutcome,
+  type ChannelQuote,
+  type ChannelShares,
+  type ChannelStorage,
+  type ChannelStore,
+  type ChannelSuite,
+  type ChannelsClient,
+  type ChannelUpdate,
+  type ChannelView,
+  channels,
+  type NewChannel,
+  openBrowserChannelStore,
+} from "../modules/channels/client/index.ts";
+export { type GuardLimits, type GuardReceipt, type GuardsClient, guards, type ProtectionTerms } from "../modules/guards/client/index.ts";
+export type { GuardStatus, GuardsOverview, PauseView, ProtectionView } from "../modules/guards/client/views.ts";
+export type { HiddenAccountView, HiddenMove } from "../modules/hidden/client/accounts.ts";
+export type { HiddenKeeper, HiddenKeeperEvent, HiddenPosition, HiddenRenewal, HiddenTakeover } from "../modules/hidden/client/bands.ts";
+export type { HiddenOptions } from "../modules/hidden/client/context.ts";
+export type { HiddenDeal, HiddenOffer, HiddenProposal, HiddenTerms } from "../modules/hidden/client/deals.ts";
+export { type HiddenClient, type HiddenPoolDetails, hidden, type NewHiddenPool } from "../modules/hidden/client/index.ts";
+export type { HiddenLimit, HiddenOrder } from "../modules/hidden/client/orders.ts";
+export type { HiddenAuctionView, HiddenClaimView, HiddenMemberView, HiddenPoolView } from "../modules/hidden/client/views.ts";
+export {
+  type CollateralRequest,
+  type CollateralTerms,
+  type LendingClient,
+  type LendingRequest,
+  lending,
+} from "../modules/lending/client/index.ts";
+export type { CollateralView, LenderView, LoanView, PoolView, PostedView } from "../modules/lending/client/views.ts";
+export type { MarginDeposit } from "../modules/margin/client/accounts.ts";
+export { type MarginClient, margin } from "../modules/margin/client/index.ts";
+export type { MarginOrder, MarginOrderResult, TriggerRequest } from "../modules/margin/client/orders.ts";
+export type { ProfitTermsView, WithdrawalsView } from "../modules/margin/client/profits.ts";
+export type { BackstopView, MarginNotice, ProvenPosition, RiskView } from "../modules/margin/client/reads.ts";
+export type { ContractTerms, NewContract } from "../modules/margin/client/venue.ts";
+export type { AccountAtRisk, ContractView, HealthView, PositionView, TriggerView } from "../modules/margin/client/views.ts";
+export {
+  type NamespaceClient,
+  type NamespaceEntry,
+  type NamespaceFollowOptions,
+  type NamespacePart,
+  type NamespaceView,
+  namespace,
+} from "../modules/namespaces/client/index.ts";
+export type { Expiry } from "../modules/options/client/context.ts";
+export { type ChainFilter, type OptionsClient, options } from "../modules/options/client/index.ts";
+export type { NewVault, PutSale, VaultHolding } from "../modules/options/client/vaults.ts";
+export type { NewSeries, SurfaceReport } from "../modules/options/client/venue.ts";
+export type {
+  ChainView,
+  ExpiryView,
+  PortfolioPosition,
+  PortfolioView,
+  SeriesView,
+  UnderlyingGreeks,
+  VaultView,
+} from "../modules/options/client/views.ts";
+export { type BlackInput, price as blackPrice } from "../modules/options/wire/black.ts";
+export { type Greeks, greeks as blackGreeks, impliedVolatility } from "../modules/options/wire/greeks.ts";
+export { SURFACE_POINTS } from "../modules/options/wire/series.ts";
+export type { FeedChange } from "../modules/oracles/client/feed_change.ts";
+export { type FeedInfo, type FeedView, type IndexView, type OraclesClient, oracles } from "../modules/oracles/client/index.ts";
+export {
+  type ProgramArguments,
+  type ProgramClient,
+  type ProgramDeployment,
+  type ProgramMethods,
+  type ProgramOutput,
+  type ProgramReceipt,
+  type ProgramRecord,
+  type ProgramTerms,
+  type ProgramTrial,
+  program,
+} from "../modules/programs/client/index.ts";
+export {
+  type NewRollup,
+  type Rollup,
+  type RollupArguments,
+  type RollupCallOptions,
+  type RollupClaimView,
+  type RollupClient,
+  type RollupConnectOptions,
+  type RollupDetails,
+  type RollupOutput,
+  type RollupPayments,
+  type RollupReceipt,
+  type RollupSendOptions,
+  type RollupSummary,
+  rollup,
+} from "../modules/rollups/client/index.ts";
+export type { AmountInput, AmountView } from "../modules/settlement/client/amounts.ts";
+export {
+  type Acceptance,
+  type DividendView,
+  type NewDividend,
+  type NewOffer,
+  type OfferView,
+  type SettlementClient,
+  settlement,
+} from "../modules/settlement/client/index.ts";
+export {
+  type Statement,
+  type StatementEntry,
+  type StatementOptions,
+  type StatementProof,
+  type StatementsClient,
+  statements,
+} from "../modules/statements/client/index.ts";
+export type { RollupChoice as PrivateRollupChoice } from "../modules/validity/client/context.ts";
+export { type PrivateClient, type PrivatePaymentOptions, type PrivateRollup, privateTransfers } from "../modules/validity/client/index.ts";
+export type { Operator, OperatorEvent, OperatorRun } from "../modules/validity/client/operator.ts";
+export type { PaymentOutcome, PrivatePayment } from "../modules/validity/client/payments.ts";
+export type { OperatorStore } from "../modules/validity/client/sheet_book.ts";
+export type { PrivateBalance, PrivateDeposit, PrivateExit, PrivateTransfer } from "../modules/validity/client/wallet.ts";
+export { type AnnounceResult, type VenueClient, venue } from "../modules/venue/client/index.ts";
+export type { AnnouncementView, EnactedView, VenueView } from "../modules/venue/client/views.ts";
+export { symbols } from "../types/assets/symbols.ts";
+export { costAt, type FeeDimension, type PerDimension } from "../types/fees/prices.ts";
+export type { FeeQuote } from "../types/fees/routes.ts";
+export { gasSlot } from "../types/fees/work.ts";
+export { type AccountId, type BlockHash, type ChainId, Height, type TransactionHash } from "../types/ids.ts";
+export type { Operation } from "../types/transactions/transaction.ts";
+export { type AccountProofFlaw, type ProvenAccount, verifyAccount } from "./account_proof.ts";
+export type { AccountStatus, ExecutedStatus, KeyProof, NodeStatus, SealingAnswer, SubmitOutcome, TransactionStatus } from "./answers.ts";
 export type { BuilderAnswer, BundleStatus, NotIncludedReason } from "./bundle_answers.ts";
 export { type BundleFlaw, groupOf, type PrepareBundleResult, type PreparedBundle, prepareBundle, tipTransfer } from "./bundles.ts";
 export {
@@ -50,23 +172,6 @@ export {
   type TradedAsset,
 } from "./catalog.ts";
 export type { ChainTrust } from "./certified_header.ts";
-export {
-  type Channel,
-  type ChannelBalances,
-  type ChannelClosing,
-  type ChannelOutcome,
-  type ChannelQuote,
-  type ChannelShares,
-  type ChannelStorage,
-  type ChannelStore,
-  type ChannelSuite,
-  type ChannelsClient,
-  type ChannelUpdate,
-  type ChannelView,
-  channels,
-  type NewChannel,
-  openBrowserChannelStore,
-} from "./channels/index.ts";
 export { type ChainEvent, type FollowEventsOptions, followEvents } from "./events.ts";
 export { type FeeAmount, type FeeError, type FeeOptions, gasOf, type OfferRequest, offerFor } from "./fees.ts";
 export {
@@ -80,21 +185,10 @@ export {
 } from "./follow.ts";
 export { createGateway, type Gateway, type GatewayOptions } from "./gateway.ts";
 export { type GenesisAnswer, validatorsOf } from "./genesis.ts";
-export { type GuardLimits, type GuardReceipt, type GuardsClient, guards, type ProtectionTerms } from "./guards/index.ts";
-export type { GuardStatus, GuardsOverview, PauseView, ProtectionView } from "./guards/views.ts";
-export type { HiddenAccountView, HiddenMove } from "./hidden/accounts.ts";
-export type { HiddenKeeper, HiddenKeeperEvent, HiddenPosition, HiddenRenewal, HiddenTakeover } from "./hidden/bands.ts";
-export type { HiddenOptions } from "./hidden/context.ts";
-export type { HiddenDeal, HiddenOffer, HiddenProposal, HiddenTerms } from "./hidden/deals.ts";
-export { type HiddenClient, type HiddenPoolDetails, hidden, type NewHiddenPool } from "./hidden/index.ts";
-export type { HiddenLimit, HiddenOrder } from "./hidden/orders.ts";
-export type { HiddenAuctionView, HiddenClaimView, HiddenMemberView, HiddenPoolView } from "./hidden/views.ts";
 export type { HistoryOperation, HistoryPage, HistoryTransaction } from "./history.ts";
 export { type Answer, canRetry, type Fetch, type HistoryHint, type RpcFailure } from "./http.ts";
 export { type KeyProofFlaw, type KeyProofResult, verifyKeyProof } from "./key_proof.ts";
 export { type Account, accountFromSeed, generateSeed, parseId } from "./keys.ts";
-export { type CollateralRequest, type CollateralTerms, type LendingClient, type LendingRequest, lending } from "./lending/index.ts";
-export type { CollateralView, LenderView, LoanView, PoolView, PostedView } from "./lending/views.ts";
 export type {
   LightClient,
   LightClientOptions,
@@ -103,13 +197,6 @@ export type {
   ProvenKey,
   ProvenOutcome,
 } from "./light_client.ts";
-export type { MarginDeposit } from "./margin/accounts.ts";
-export { type MarginClient, margin } from "./margin/index.ts";
-export type { MarginOrder, MarginOrderResult, TriggerRequest } from "./margin/orders.ts";
-export type { ProfitTermsView, WithdrawalsView } from "./margin/profits.ts";
-export type { BackstopView, MarginNotice, ProvenPosition, RiskView } from "./margin/reads.ts";
-export type { ContractTerms, NewContract } from "./margin/venue.ts";
-export type { AccountAtRisk, ContractView, HealthView, PositionView, TriggerView } from "./margin/views.ts";
 export type {
   BookAnswer,
   Candle,
@@ -190,14 +277,6 @@ export type {
 export type { Balance, BalanceOptions, FaucetOptions, Payment } from "./modules/payments.ts";
 export type { ClientOptions } from "./modules/session.ts";
 export type { WatchedEvent, WatchOptions } from "./modules/watch.ts";
-export {
-  type NamespaceClient,
-  type NamespaceEntry,
-  type NamespaceFollowOptions,
-  type NamespacePart,
-  type NamespaceView,
-  namespace,
-} from "./namespaces/index.ts";
 export { type PreparedTransaction, type PrepareResult, signedForGroup, signOpen, type TransactionTerms } from "./open.ts";
 export {
   builderRegister,
@@ -214,77 +293,16 @@ export {
   transfer,
   voidPending,
 } from "./operations.ts";
-export type { Expiry } from "./options/context.ts";
-export { type ChainFilter, type OptionsClient, options } from "./options/index.ts";
-export type { NewVault, PutSale, VaultHolding } from "./options/vaults.ts";
-export type { NewSeries, SurfaceReport } from "./options/venue.ts";
-export type { ChainView, ExpiryView, PortfolioPosition, PortfolioView, SeriesView, UnderlyingGreeks, VaultView } from "./options/views.ts";
-export type { FeedChange } from "./oracles/feed_change.ts";
-export { type FeedInfo, type FeedView, type IndexView, type OraclesClient, oracles } from "./oracles/index.ts";
-export {
-  type ProgramArguments,
-  type ProgramClient,
-  type ProgramDeployment,
-  type ProgramMethods,
-  type ProgramOutput,
-  type ProgramReceipt,
-  type ProgramRecord,
-  type ProgramTerms,
-  type ProgramTrial,
-  program,
-} from "./programs/index.ts";
 export { type AccountChoice, type LapsedAccount, type Lease, type RentClient, type RentStatus, rent } from "./rent/index.ts";
 export type { ColdAmount, ColdHoldings, ColdOptions, ReviveOptions } from "./rent/revival.ts";
-export {
-  type NewRollup,
-  type Rollup,
-  type RollupArguments,
-  type RollupCallOptions,
-  type RollupClaimView,
-  type RollupClient,
-  type RollupConnectOptions,
-  type RollupDetails,
-  type RollupOutput,
-  type RollupPayments,
-  type RollupReceipt,
-  type RollupSendOptions,
-  type RollupSummary,
-  rollup,
-} from "./rollups/index.ts";
 export { createRpc, type Rpc, type RpcOptions } from "./rpc.ts";
 export { feeFor, type SealFlaw, type SealOptions, sealTransaction } from "./seal.ts";
-export type { AmountInput, AmountView } from "./settlement/amounts.ts";
-export {
-  type Acceptance,
-  type DividendView,
-  type NewDividend,
-  type NewOffer,
-  type OfferView,
-  type SettlementClient,
-  settlement,
-} from "./settlement/index.ts";
 export type { FollowedMove, FollowMovesOptions } from "./shards/follow.ts";
 export { type ShardsClient, type ShardsView, type ShardTransfer, shards } from "./shards/index.ts";
 export type { AnnouncedMove, MoveOutcome, MoveRequest } from "./shards/moves.ts";
 export type { Signer } from "./signer.ts";
-export {
-  type Statement,
-  type StatementEntry,
-  type StatementOptions,
-  type StatementProof,
-  type StatementsClient,
-  statements,
-} from "./statements/index.ts";
 export { type FaucetReceipt, type FaucetRequest, testnetAccount } from "./testnet.ts";
 export { createTrader, type ReportedTrade, type TradeFlaw, type TradeResult, type Trader, type TraderOptions } from "./trader.ts";
 export type { TradeProof } from "./trader_proof.ts";
 export { type Decimal, formatUnits, InputError, parseUnits } from "./units.ts";
 export type { Checkpoint } from "./validator_sets.ts";
-export type { RollupChoice as PrivateRollupChoice } from "./validity/context.ts";
-export { type PrivateClient, type PrivatePaymentOptions, type PrivateRollup, privateTransfers } from "./validity/index.ts";
-export type { Operator, OperatorEvent, OperatorRun } from "./validity/operator.ts";
-export type { PaymentOutcome, PrivatePayment } from "./validity/payments.ts";
-export type { OperatorStore } from "./validity/sheet_book.ts";
-export type { PrivateBalance, PrivateDeposit, PrivateExit, PrivateTransfer } from "./validity/wallet.ts";
-export { type AnnounceResult, type VenueClient, venue } from "./venue/index.ts";
-export type { AnnouncementView, EnactedView, VenueView } from "./venue/views.ts";

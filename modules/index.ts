@@ -6,6 +6,7 @@ import type { ChangesEntry } from "../node/cli/venue_changes.ts";
 import type { NodeModuleEntry } from "../node/modules/entry.ts";
 import type { VenueModuleEntry } from "../node/venue_file/venue.ts";
 import type { SimulatorModuleEntry } from "../simulator/module_sim.ts";
+import type { ChaosEntry } from "../testnet/chaos/process_scenarios/all.ts";
 import type { TestnetModuleEntry } from "../testnet/module_testnet.ts";
 import { blobs } from "./blobs/api.ts";
 import { bridges } from "./bridges/api.ts";
@@ -33,7 +34,13 @@ import { symbols } from "./symbols/api.ts";
 import { validity, validityV1 } from "./validity/api.ts";
 import { venue } from "./venue/api.ts";
 
-export type ModuleEntry = NodeModuleEntry & CommandsEntry & SimulatorModuleEntry & TestnetModuleEntry & VenueModuleEntry & ChangesEntry;
+export type ModuleEntry = NodeModuleEntry &
+  CommandsEntry &
+  SimulatorModuleEntry &
+  TestnetModuleEntry &
+  ChaosEntry &
+  VenueModuleEntry &
+  ChangesEntry;
 
 export const MODULES: readonly ModuleEntry[] = [
   {
@@ -144,6 +151,7 @@ export const MODULES: readonly ModuleEntry[] = [
     node: () => import("./fees/node/index.ts"),
     sim: () => import("./fees/sim/index.ts"),
     testnet: () => import("./fees/sim/testnet/index.ts"),
+    chaos: () => import("./fees/sim/testnet/chaos.ts"),
     commands: () => import("./fees/commands/index.ts"),
     changes: () => import("./fees/commands/venue_changes.ts"),
     section: () => import("./fees/commands/venue_section.ts"),
@@ -186,6 +194,7 @@ export const MODULES: readonly ModuleEntry[] = [
     node: () => import("./blobs/node/index.ts"),
     sim: () => import("./blobs/sim/index.ts"),
     testnet: () => import("./blobs/sim/testnet/index.ts"),
+    chaos: () => import("./blobs/sim/testnet/chaos.ts"),
     commands: () => import("./blobs/commands.ts"),
   },
   {
@@ -194,6 +203,7 @@ export const MODULES: readonly ModuleEntry[] = [
     sim: () => import("./shards/sim/index.ts"),
     node: () => import("./shards/node/index.ts"),
     testnet: () => import("./shards/sim/testnet/index.ts"),
+    chaos: () => import("./shards/sim/testnet/chaos.ts"),
     commands: () => import("./shards/commands/index.ts"),
   },
   {
@@ -201,6 +211,7 @@ export const MODULES: readonly ModuleEntry[] = [
     state: () => import("./programs/state/index.ts"),
     sim: () => import("./programs/sim/index.ts"),
     testnet: () => import("./programs/sim/testnet/index.ts"),
+    chaos: () => import("./programs/sim/testnet/chaos.ts"),
     commands: () => import("./programs/commands/index.ts"),
   },
   {
@@ -208,6 +219,7 @@ export const MODULES: readonly ModuleEntry[] = [
     state: () => import("./channels/state/index.ts"),
     sim: () => import("./channels/sim/index.ts"),
     testnet: () => import("./channels/sim/testnet/index.ts"),
+    chaos: () => import("./channels/sim/testnet/chaos.ts"),
     commands: () => import("./channels/commands/index.ts"),
   },
   {
@@ -216,6 +228,7 @@ export const MODULES: readonly ModuleEntry[] = [
     node: () => import("./rollups/node/index.ts"),
     sim: () => import("./rollups/sim/index.ts"),
     testnet: () => import("./rollups/sim/testnet/index.ts"),
+    chaos: () => import("./rollups/sim/testnet/chaos.ts"),
     commands: () => import("./rollups/commands/index.ts"),
   },
   { api: validityV1, state: () => import("./validity/state/version_1/state.ts"), sim: () => import("./validity/sim/version_1.ts") },
@@ -225,6 +238,7 @@ export const MODULES: readonly ModuleEntry[] = [
     node: () => import("./validity/node/index.ts"),
     sim: () => import("./validity/sim/index.ts"),
     testnet: () => import("./validity/sim/testnet/index.ts"),
+    chaos: () => import("./validity/sim/testnet/chaos.ts"),
     commands: () => import("./validity/commands/index.ts"),
   },
   { api: hiddenV1, state: () => import("./hidden/state/version_1/state.ts"), sim: () => import("./hidden/sim/version_1.ts") },

@@ -12,6 +12,7 @@ import { scenarioJsonSchema } from "../simulator/scenario/json_schema.ts";
 import { runChaos } from "../testnet/chaos/command.ts";
 import { describeList, type ListedScenario, listScenarios } from "../testnet/chaos/list.ts";
 import { CHAOS_USAGE, parseChaosOptions } from "../testnet/chaos/options.ts";
+import { loadProcessScenarios } from "../testnet/chaos/process_scenarios/all.ts";
 import { loadTestnetModules } from "../testnet/module_testnet.ts";
 
 const SECOND_INTERRUPT_AFTER_MS = 2_000;
@@ -21,7 +22,8 @@ async function main(args: readonly string[]): Promise<number> {
   if (parsed.type === "help") process.stdout.write(`${CHAOS_USAGE}\n`);
   if (parsed.type === "schema") process.stdout.write(scenarioJsonSchema());
   const choice = await loadChoice(MODULES, parsed.type === "run" ? parsed.options : {});
-  if (parsed.type === "list") printList(listScenarios(choice.modules), parsed);
+  const processScenarios = await loadProcessScenarios(MODULES);
+  if (parsed.type === "list") printList(listScenarios(choice.modules, processScenarios), parsed);
   if (parsed.type !== "run") return EXIT_CODES.ok;
   const [ending, healing] = [new AbortController(), new AbortController()];
   let healedAtMs = Number.POSITIVE_INFINITY;
@@ -37,7 +39,7 @@ async function main(args: readonly string[]): Promise<number> {
   for (const stream of [process.stdout, process.stderr]) stream.on("error", () => ending.abort());
   try {
     return await runChaos(
-      { ...parsed.options, ...choice, loadTestnetModules: () => loadTestnetModules(MODULES) },
+      { ...parsed.options, ...choice, processScenarios, loadTestnetModules: () => loadTestnetModules(MODULES) },
       { signal: ending.signal, healNow: healing.signal },
     );
   } catch (error) {

@@ -1,8 +1,8 @@
 /** Balances, positions and margin settings as CCXT's structures. */
 
+import { setMode } from "../../modules/margin/client/accounts.ts";
+import { healthViewOf, type PositionView } from "../../modules/margin/client/views.ts";
 import { findTradedAsset, formatGrains } from "../catalog.ts";
-import { setMode } from "../margin/accounts.ts";
-import { healthViewOf, type PositionView } from "../margin/views.ts";
 import { holdingViewOf } from "../markets/views.ts";
 import { orThrow, show } from "../modules/errors.ts";
 import { totalHoldingsOf } from "../shards/holdings.ts";

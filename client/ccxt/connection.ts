@@ -1,11 +1,11 @@
 /** The SDK client behind one instance of the exchange class, and how CCXT's symbols and account types map to markets and subaccounts. */
 
+import { flagOf, MarginContext } from "../../modules/margin/client/context.ts";
+import { MARGIN_SUBACCOUNT } from "../../modules/margin/client/terms.ts";
+import type { Output } from "../../modules/margin/client/views.ts";
 import type { SubaccountId } from "../../types/markets/markets.ts";
 import { type Catalog, findMarket, isSettled, type MarketInfo } from "../catalog.ts";
 import { parseId } from "../keys.ts";
-import { flagOf, MarginContext } from "../margin/context.ts";
-import { MARGIN_SUBACCOUNT } from "../margin/terms.ts";
-import type { Output } from "../margin/views.ts";
 import { MarketsContext } from "../markets/context.ts";
 import { type Client, createClient } from "../modules/client.ts";
 import { ClientError, show } from "../modules/errors.ts";

@@ -1,8 +1,8 @@
 /** Markets, currencies, books, tickers and funding rates as CCXT's structures. All of it is one node's word (CL6). */
 
+import { contractViewOf, type StoredContract } from "../../modules/margin/client/views.ts";
 import { BOOK_DEPTH_MAX } from "../../types/markets/routes.ts";
 import { formatGrains, formatPrice, formatSize, type MarketInfo, type TradedAsset } from "../catalog.ts";
-import { contractViewOf, type StoredContract } from "../margin/views.ts";
 import { bookViewOf, type LevelView, marketViewOf, tickerViewOf } from "../markets/views.ts";
 import { type Connection, countOf, isOffered, typeOf } from "./connection.ts";
 import { Refusal } from "./errors.ts";

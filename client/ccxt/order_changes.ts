@@ -1,8 +1,8 @@
 /** Creates, edits and cancels orders and triggers. Nothing is deposited: a bot trades with what its subaccount holds. */
 
+import { termsFor, triggerOf } from "../../modules/margin/client/terms.ts";
 import { ALL_MARKETS, ORDER_ID_MAX, SENT_ORDER_ID_FIRST, type SubaccountId } from "../../types/markets/markets.ts";
 import { formatPrice, formatSize, type MarketInfo, parsePrice } from "../catalog.ts";
-import { termsFor, triggerOf } from "../margin/terms.ts";
 import { cancelAllOrders as cancelAllOperation, cancelOrder as cancelOperation, placeOrder } from "../market_operations.ts";
 import { previewOrder, priceBeyond } from "../market_preview.ts";
 import { ClientError, show } from "../modules/errors.ts";

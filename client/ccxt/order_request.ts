@@ -2,10 +2,10 @@
  *  another order than the bot means. */
 
 import { sha256 } from "../../crypto/hashes.ts";
+import { flagOf } from "../../modules/margin/client/context.ts";
 import type { OrderMode } from "../../types/markets/market_operation.ts";
 import { ORDER_ID_MAX, type Side } from "../../types/markets/markets.ts";
 import { meantHint } from "../../types/near.ts";
-import { flagOf } from "../margin/context.ts";
 import { show } from "../modules/errors.ts";
 import { Refusal } from "./errors.ts";
 import type { Params } from "./library.ts";

@@ -1,11 +1,11 @@
 /** Finds what became of orders and triggers, and shows it as CCXT's order structure. */
 
+import { flagOf } from "../../modules/margin/client/context.ts";
+import type { Output } from "../../modules/margin/client/views.ts";
 import { SENT_ORDER_ID_FIRST, type SubaccountId } from "../../types/markets/markets.ts";
 import { TRADES_PAGE_MAX } from "../../types/markets/routes.ts";
 import { PAGE_COUNT_MAX } from "../../types/rpc/module_routes.ts";
 import { formatGrains, formatPrice, formatSize, type MarketInfo } from "../catalog.ts";
-import { flagOf } from "../margin/context.ts";
-import type { Output } from "../margin/views.ts";
 import type { Fill, OrderStatus, SubaccountAnswer } from "../market_answers.ts";
 import { orUndefined } from "../markets/context.ts";
 import { orThrow, show } from "../modules/errors.ts";

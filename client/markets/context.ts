@@ -11,8 +11,8 @@ import { asInput } from "../modules/assets.ts";
 import type { Client } from "../modules/client.ts";
 import { inputError, show } from "../modules/errors.ts";
 import type { OperationOptions, ProvableReceipt, TransactionOptions } from "../modules/interface.ts";
-import { withExpiredSeries } from "../options/expired.ts";
 import { InputError } from "../units.ts";
+import { withExpiredSeries } from "./expired_series.ts";
 
 /** A symbol such as "ETH/USD" in any case, or the market's number. */
 export type MarketName = string | number;

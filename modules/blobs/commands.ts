@@ -1,7 +1,6 @@
 /** `sealstone blob put`, `get` and `sample`. */
 
 import { readFile, stat, writeFile } from "node:fs/promises";
-import { blobs } from "../../client/blobs/index.ts";
 import { clientOf, orFail, sent, type TrustChoice, withTrustOptions } from "../../node/cli/client.ts";
 import type { ModuleCommands } from "../../node/cli/commands.ts";
 import { fromOption, readSigner, type SignerChoice } from "../../node/cli/testnet_account.ts";
@@ -9,8 +8,9 @@ import { messageOf, usageFailure } from "../../node/command/failure.ts";
 import { HELP_GROUPS } from "../../node/command/help_groups.ts";
 import { integerOf } from "../../node/command/options.ts";
 import { type JsonChoice, printResult } from "../../node/command/result.ts";
-import { loadErasureCode } from "../../node/machine/erasure_code.ts";
-import { BLOB_BYTES_MAX, SAMPLING_BITS } from "../../types/blobs/layout.ts";
+import { blobs } from "./client/index.ts";
+import { loadErasureCode } from "./node/erasure_code.ts";
+import { BLOB_BYTES_MAX, SAMPLING_BITS } from "./wire/layout.ts";
 
 type ReadChoice = TrustChoice & JsonChoice;
 

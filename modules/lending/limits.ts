@@ -2,8 +2,8 @@
  *  collateral is sold when. */
 
 import { assert } from "../../types/assert.ts";
-import { COLLATERALS_MAX, HOLDINGS_MAX } from "../../types/lending/terms.ts";
 import { lending } from "./api.ts";
+import { COLLATERALS_MAX, HOLDINGS_MAX } from "./wire/terms.ts";
 
 export interface LendingLimits {
   /** On the chain: accounts with collateral (X41), lenders with shares, and redemptions that wait. */

@@ -1,3 +1,365 @@
-/** The declaration of the margin module: perpetuals with funding, margin and liquidation (SPEC.md). */
+/** The declaration of the margin module: perpetuals (SPEC.md).
+ *  Prices are ticks, sizes lots, money grains, and rates millionths. Fields have no sign, so a signed amount is a pair of which at least
+ *  one is 0. Queries return signed numbers. */
 
-export { margin } from "../../types/margin/margin.ts";
+import { markets } from "../../types/markets/declaration.ts";
+import { defineModule } from "../../types/modules/declaration.ts";
+import { t } from "../../types/schema/index.ts";
+import { venue } from "../../types/venue/venue.ts";
+import { oracles } from "../oracles/api.ts";
+import * as bounds from "./wire/contracts.ts";
+
+/** X50, X42, X29: `stale` has no valid index, `grace` follows a gap, and `settling` closes its positions. */
+export const CONTRACT_STATUSES = ["stale", "live", "grace", "settling"] as const;
+export const ACCOUNT_MODES = ["cross", "isolated", "fund"] as const;
+export const CLOSE_REASONS = ["takeover", "bankrupt", "deleveraged", "settled"] as const;
+
+const signed = t.integer(-Number.MAX_SAFE_INTEGER);
+const side = t.enum("buy", "sell");
+const status = t.enum(...CONTRACT_STATUSES);
+const mode = t.enum(...ACCOUNT_MODES);
+const id = { owner: t.account, subaccount: t.u16 };
+const subject = { owner: t.indexed(t.account), subaccount: t.u16 };
+const market = t.indexed(t.u32);
+
+/** A maker pays `makerPpm` or gets `rebatePpm`. */
+const fees = { takerPpm: t.u32, makerPpm: t.u32, rebatePpm: t.u32 };
+const terms = { initialPpm: t.u32, capUnits: t.u32, ...fees };
+/** A lot is `lot` · 10^-`sizeDecimals` of the underlying. A tick is `tick` of the feed's smallest steps. */
+const listing = { feed: t.u32, asset: t.u32, lot: t.u64, sizeDecimals: t.u8, tick: t.u64 };
+/** A stop sells at or below `triggerPrice`, or buys at or above it. A take-profit order does the reverse. */
+const trigger = {
+  market: t.u32,
+  side,
+  kind: t.enum("stop", "takeProfit"),
+  isReduceOnly: t.bool,
+  triggerPrice: t.u32,
+  limit: t.u32,
+  size: t.u32,
+};
+/** Forced fills of accounts, takeovers, accounts that passed to the funds and what they lacked, and positions that X46 cut. */
+const totals = { liquidated: t.u64, takenOver: t.u64, bankrupt: t.u64, fundPaid: t.u64, deleveraged: t.u64 };
+
+/** X161: `waitSeconds` is 0 before revision 1, and `frozenUntilMs` while nothing is frozen. */
+const profitTerms = { waitSeconds: t.u32, frozenUntilMs: t.u64 };
+
+const contractView = {
+  market: t.u32,
+  /** Of the feed, such as "BTC/USD". */
+  symbol: t.string,
+  feedDecimals: t.u8,
+  ...listing,
+  tickValue: t.u64,
+  ...terms,
+  /** X37: the initial rate at the present open interest. */
+  currentInitialPpm: t.u32,
+  maintenancePpm: t.u32,
+  status,
+  /** X47: the market is not `open`, so nothing is liquidated in it. */
+  isHalted: t.bool,
+  /** 0 before the first valid index. */
+  mark: t.u32,
+  openInterest: t.u32,
+  /** The cap in lots at the mark. */
+  openInterestMax: t.u32,
+  /** For 8 hours. Longs pay if it is positive. */
+  fundingPpm: signed,
+  /** What one long lot has paid since the listing, in 2^-32 grains. */
+  fundingSum: t.signedAmount,
+  /** X42, X65: 0 where they do not apply. */
+  graceUntilMs: t.u64,
+  breakerUntilMs: t.u64,
+  fund: t.object({ subaccount: t.u16, cash: signed, size: signed, equity: signed, floor: t.u64 }),
+};
+
+const positionView = {
+  market: t.u32,
+  size: signed,
+  /** What the open lots cost. Divided by their number and by `tickValue`, it is the entry price. */
+  cost: t.u64,
+  mark: t.u32,
+  /** At the mark, without fees and funding. */
+  profit: signed,
+  /** Funding that equity already counts and cash does not yet, and all funding of this position. Positive if the holder pays. */
+  fundingOwed: signed,
+  fundingPaid: signed,
+  /** The nearest mark at which the account is below maintenance margin if its other marks stay; 0 if there is none. */
+  liquidationPrice: t.u32,
+  buys: t.u64,
+  sells: t.u64,
+};
+
+const riskView = t.object({
+  ...id,
+  asset: t.u32,
+  equity: signed,
+  maintenance: t.u64,
+  /** Of all its positions at the marks. */
+  value: t.u64,
+  /** About how far all its marks must move against it until it is liquidated. Negative once it is. */
+  distancePpm: signed,
+  isOpenToTakeover: t.bool,
+});
+
+/** The module of perpetuals in its own units. The SDK wraps it in symbols and decimals. */
+export const margin = defineModule({
+  id: 7,
+  name: "margin",
+  version: 1,
+  maturity: "beta",
+  hasCache: true,
+  hookWork: 98_304,
+  gas: {
+    deposit: 16,
+    withdraw: 32,
+    move: 32,
+    setMode: 8,
+    closeAccount: 32,
+    setTopUp: 16,
+    placeTrigger: 64,
+    cancelTrigger: 64,
+    takeOver: 512,
+    takeFromFund: 64,
+    setBackstop: 64,
+    giveToFund: 16,
+    openContract: 256,
+    setTerms: 256,
+    lowerCap: 1_024,
+    settleContract: 128,
+    collectFees: 16,
+  },
+  needs: [markets, venue, oracles],
+  /** The contracts that the plan itself opens (`formatContractList`), and their fees. */
+  parameters: { contracts: t.text(bounds.CONTRACT_LIST_BYTES_MAX), ...fees },
+  tables: {
+    /** `slot` is that of the subaccount in the markets. `forcedSecond` is the last second in which X43 chose the account, or
+     *  2^52 plus the profit that waits for its next turn (X160). */
+    accounts: {
+      key: id,
+      value: {
+        slot: t.u32,
+        asset: t.u32,
+        cash: t.u64,
+        debt: t.u64,
+        paidIn: t.u64,
+        topUpLimit: t.u64,
+        forcedSecond: t.u64,
+        topUpSource: t.u16,
+        mode,
+        isCalled: t.bool,
+      },
+      depth: 21,
+      ordered: true,
+    },
+    /** `buys` and `sells` are open lots without those of the `reducers`, the reduce-only orders. `fundingSum` is the contract's at the last
+     *  change of the size. */
+    positions: {
+      key: { ...id, market: t.u32 },
+      value: {
+        long: t.u32,
+        short: t.u32,
+        cost: t.u64,
+        buys: t.u64,
+        sells: t.u64,
+        reducers: t.u32,
+        fundingSum: t.u128,
+        fundingPaid: t.u64,
+        fundingReceived: t.u64,
+      },
+      depth: 22,
+      ordered: true,
+    },
+    triggers: { key: { ...id, id: t.u32 }, value: { ...trigger, sequence: t.u64 }, depth: 19, ordered: true },
+    /** `fund` is the number of a subaccount of the module's own account. */
+    listings: { key: { market: t.u32 }, value: { ...listing, tickValue: t.u64, ...terms, fund: t.u16 }, depth: 9, ordered: true },
+    /** `fundingSum` and `dust` count in 2^-32 grains. `fundingSum` and `fundingPpm` are in two's complement. */
+    marks: {
+      key: { market: t.u32 },
+      value: {
+        status,
+        mark: t.u32,
+        fundingSum: t.u128,
+        fundingPpm: t.u32,
+        dust: t.u32,
+        longs: t.u32,
+        shorts: t.u32,
+        floor: t.u64,
+        forcedLots: t.u64,
+        validMs: t.u64,
+        graceUntilMs: t.u64,
+        breakerUntilMs: t.u64,
+      },
+      depth: 9,
+      ordered: true,
+    },
+    funds: { key: { feed: t.u32, asset: t.u32 }, value: { subaccount: t.u16 }, depth: 16 },
+    /** `held` is all money of the module in this asset, and `fees` the venue's part of it. From revision 1 on, `allowance` and
+     *  `allowanceMs` of the oldest pool hold the terms of X161. */
+    pools: {
+      key: { asset: t.u32 },
+      value: { held: t.u64, fees: t.u64, allowance: t.u64, allowanceMs: t.u64, ...totals },
+      depth: 11,
+      ordered: true,
+    },
+    /** `grains` is the value of positions that the backstop still offers to take. */
+    offers: { key: id, value: { grains: t.u64 }, depth: 9, ordered: true },
+    /** `sequence` is the last number that a trigger got. */
+    clock: { key: {}, value: { second: t.u64, sequence: t.u64, isWaiting: t.bool }, depth: 4 },
+  },
+  rows: {
+    accounts: { deposit: true, max: 2 ** 20 },
+    // Half of the positions may have only orders, which need no margin once equity has been traded away.
+    positions: { stake: 2.5 },
+    triggers: { stake: 5 },
+    listings: "operator",
+    marks: "operator",
+    funds: "operator",
+    pools: "operator",
+    offers: { stake: 1_000 },
+  },
+  operations: {
+    deposit: { subaccount: t.u16, asset: t.u32, grains: t.u64 },
+    withdraw: { subaccount: t.u16, grains: t.u64 },
+    move: { subaccount: t.u16, to: t.u16, grains: t.u64 },
+    setMode: { subaccount: t.u16, mode: t.enum("cross", "isolated") },
+    closeAccount: { subaccount: t.u16 },
+    setTopUp: { subaccount: t.u16, source: t.u16, grains: t.u64 },
+    placeTrigger: { subaccount: t.u16, id: t.u32, ...trigger },
+    cancelTrigger: { subaccount: t.u16, market: t.u32, id: t.u32 },
+    /** `subaccount` takes from the subaccount `target` of `owner`. */
+    takeOver: { subaccount: t.u16, target: t.u16, owner: t.account, sharePpm: t.u32 },
+    takeFromFund: { subaccount: t.u16, market: t.u32, size: t.u32 },
+    setBackstop: { subaccount: t.u16, grains: t.u64 },
+    giveToFund: { market: t.u32, grains: t.u64 },
+    openContract: { ...listing, ...terms },
+    setTerms: { market: t.u32, ...terms },
+    lowerCap: { market: t.u32, capUnits: t.u32 },
+    settleContract: { market: t.u32 },
+    collectFees: { asset: t.u32 },
+  },
+  events: {
+    contractOpened: { market, ...listing, tickValue: t.u64, ...terms },
+    termsSet: { market, ...terms },
+    statusChanged: { market, status, mark: t.u32 },
+    breakerTripped: { market, untilMs: t.u64 },
+    contractSettled: { market, mark: t.u32 },
+    deposited: { ...subject, asset: t.u32, grains: t.u64 },
+    withdrawn: { ...subject, asset: t.u32, grains: t.u64 },
+    moved: { ...subject, to: t.u16, grains: t.u64 },
+    toppedUp: { ...subject, source: t.u16, grains: t.u64 },
+    called: { ...subject, equity: t.u64, maintenance: t.u64 },
+    /** The markets' events show the order under the id SENT_ORDER_ID_FIRST + `market`, so that those of one auction add up (X65). */
+    liquidating: { ...subject, side, market, size: t.u32, limit: t.u32 },
+    /** Lots that left a position without an order. `side` is that of the closing trade. `grains` is the equity that went to the fund
+     *  (`bankrupt`), or what the fund paid (`deleveraged`). */
+    positionClosed: { ...subject, side, why: t.enum(...CLOSE_REASONS), market, size: t.u32, price: t.u32, grains: t.u64 },
+    /** The other side of a takeover, or of a sale by the fund. */
+    positionTaken: { ...subject, side, market, size: t.u32, price: t.u32 },
+    takenOver: { ...subject, takerSubaccount: t.u16, taker: t.indexed(t.account), value: t.u64, equity: t.u64 },
+    triggerPlaced: { ...subject, id: t.u32, ...trigger, sequence: t.u64 },
+    /** The markets' events show the order of one that has fired under the id SENT_ORDER_ID_FIRST + 2^32 + `sequence`. */
+    triggerEnded: {
+      ...subject,
+      why: t.enum("fired", "cancelled", "positionClosed", "settled", "displaced"),
+      id: t.u32,
+      market,
+      sequence: t.u64,
+    },
+    backstopSet: { ...subject, grains: t.u64 },
+    fundGiven: { market, from: t.indexed(t.account), grains: t.u64 },
+    feesCollected: { asset: t.u32, grains: t.u64 },
+  },
+  queries: {
+    contracts: { input: {}, output: { timeMs: t.u64, contracts: t.list(t.object(contractView), bounds.CONTRACTS_MAX) } },
+    health: {
+      input: id,
+      output: {
+        asset: t.u32,
+        mode,
+        cash: signed,
+        equity: signed,
+        value: t.u64,
+        /** With open orders. */
+        initial: t.u64,
+        maintenance: t.u64,
+        /** Within X35, X50, and X160 or X55. */
+        withdrawable: t.u64,
+        paidIn: t.u64,
+        isCalled: t.bool,
+        topUpSource: t.u16,
+        topUpLimit: t.u64,
+        /** What its standing offer still takes. */
+        backstop: t.u64,
+        positions: t.list(t.object(positionView), bounds.POSITIONS_MAX),
+        triggers: t.list(t.object({ id: t.u32, ...trigger }), bounds.TRIGGERS_MAX),
+      },
+    },
+    /** X160: what can leave an account now, and when its profit follows unless it is lost or frozen before. */
+    withdrawals: {
+      input: id,
+      output: { asset: t.u32, withdrawable: t.u64, releases: t.list(t.object({ grains: t.u64, atMs: t.u64 }), 2), ...profitTerms },
+    },
+    profitTerms: { input: {}, output: profitTerms },
+    /** The accounts with positions in an asset, the lowest h first. Start with `from` 0; if `next` is not 0, ask again from there. */
+    atRisk: {
+      input: { asset: t.u32, count: t.u16, from: t.u32 },
+      output: {
+        accounts: t.list(riskView, bounds.LISTED_ACCOUNTS_MAX),
+        /** One for each of DISTANCE_BANDS_PPM, and one for the rest. */
+        bands: t.list(t.object({ accounts: t.u32, value: t.u64 }), bounds.DISTANCE_BANDS_PPM.length + 1),
+        next: t.u32,
+      },
+    },
+    /** The accounts that are open to takeover, the lowest h first. */
+    takeovers: { input: { count: t.u16 }, output: { total: t.u32, accounts: t.list(riskView, bounds.LISTED_ACCOUNTS_MAX) } },
+    /** The strongest first. */
+    backstops: {
+      input: {},
+      output: { backstops: t.list(t.object({ ...id, asset: t.u32, grains: t.u64, strength: t.u64 }), bounds.BACKSTOPS_MAX) },
+    },
+    totals: {
+      input: {},
+      output: {
+        accounts: t.u32,
+        assets: t.list(t.object({ asset: t.u32, held: t.u64, fees: t.u64, allowance: t.u64, ...totals }), 1_024),
+      },
+    },
+  },
+  errors: {
+    subaccountNotFound: "Open this subaccount in the markets first.",
+    noRight: "This agent may not do that. Ask the subaccount's owner for the right.",
+    noMarginAccount: "This subaccount has no margin account. Deposit margin into it first.",
+    subaccountInUse: "This subaccount has spot orders, or belongs to the venue. Cancel them, or use another subaccount.",
+    wrongAsset: "Margin is held in the quote asset of a contract, and an account holds one asset. Use that one, or another subaccount.",
+    badAmount: "Give an amount above 0, which keeps all margin money of the asset below 2^51 grains.",
+    marginTooLow: "Equity would not cover the margin. Ask for less, deposit more, or cancel orders.",
+    indexNotValid: "A contract of this account has no valid index, or is in its grace period. Wait, or close that position.",
+    allowanceUsedUp: "What you paid in can leave at once, and profit has to wait. Ask for no more than is withdrawable, or try later.",
+    notEmpty: "Close all positions, cancel all orders and triggers, and withdraw everything first.",
+    tooManyPositions: `An account has positions and orders in at most ${bounds.POSITIONS_MAX} contracts, and an isolated one in one.`,
+    noRoom: "The chain has no room for another one of these. Try again later.",
+    contractNotFound: "No contract has this market number. See the list of contracts.",
+    contractNotActive: "This contract is halted, settling, in its grace period or without a valid index. Wait until it trades again.",
+    badTrigger:
+      "Give prices from 1 tick and below 2^30, and a size. Unless the trigger is reduce-only, it must be worth the least order, and " +
+      "no more than the subaccount's limit on one order.",
+    triggerReached: "The mark has already reached this price. Place an order instead.",
+    triggerExists: "This subaccount has a trigger with this id. Cancel it, or use another id.",
+    triggerNotFound: "This subaccount has no trigger with this id in this market. It has fired or ended.",
+    tooManyTriggers: `An account has at most ${bounds.TRIGGERS_MAX} triggers. Cancel one.`,
+    sameSubaccount: "Name two different subaccounts.",
+    notOpenToTakeover: "This account is not below two thirds of its maintenance margin, or none of its contracts is trading.",
+    badShare: "Take a share that is worth at least 1,000 units, or take all (1,000,000).",
+    fundCannotSell: "The fund has no position in this contract, or is at its floor.",
+    notApproved: "Announce this operation with the venue's keys. It runs by itself after the delay.",
+    notGuardian: "Only the venue's guardian may do this at once. The venue can announce `setTerms`.",
+    feedNotFound: "No feed has this number or symbol. See the list of feeds.",
+    contractExists: "This feed already has a perpetual in this asset. Use it, or settle it first.",
+    badListing: "Use an admitted quote asset, and a lot and a tick whose product is a whole number of its grains, below 2^40.",
+    badTerms:
+      "Use an initial rate from 1% to 50% and at least the feed's jump limit, fees up to 1% and a quarter of that rate, and a " +
+      "maker fee or a rebate up to the taker fee. The caps of one asset may add up to 2^50 grains, and `lowerCap` only lowers. " +
+      "Profit waits from an hour to 7 days, in whole minutes, and a freeze lasts at most 7 days.",
+    notHalted: "Halt the market before it is settled.",
+  },
+});

@@ -2,8 +2,8 @@
  *  liquidated when. */
 
 import { assert } from "../../types/assert.ts";
-import { BACKSTOPS_MAX, CONTRACTS_MAX, POSITIONS_MAX, TRIGGERS_MAX } from "../../types/margin/contracts.ts";
 import { margin } from "./api.ts";
+import { BACKSTOPS_MAX, CONTRACTS_MAX, POSITIONS_MAX, TRIGGERS_MAX } from "./wire/contracts.ts";
 
 export interface MarginLimits {
   readonly contractsMax: number;

@@ -1,8 +1,8 @@
 /** The bounds and constants of the options module (SPEC.md). Validators must agree on them, because they decide result codes and margins. */
 
 import { assert } from "../../types/assert.ts";
-import { EXPIRIES_MAX, SERIES_MAX } from "../../types/options/series.ts";
 import { options } from "./api.ts";
+import { EXPIRIES_MAX, SERIES_MAX } from "./wire/series.ts";
 
 export interface OptionsLimits {
   /** X93: on the chain at one time, and series that are listed on one day. */

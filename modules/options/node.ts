@@ -2,7 +2,7 @@
 
 import type { NodeModule } from "../../node/modules/interface.ts";
 import type { NodeCore } from "../../node/rpc/core.ts";
-import { expiryNameOf } from "../../types/options/symbols.ts";
+import { expiryNameOf } from "../../types/markets/series_symbols.ts";
 import type { InferShape } from "../../types/schema/index.ts";
 import { options } from "./api.ts";
 

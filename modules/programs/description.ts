@@ -1,8 +1,8 @@
 /** VM23: reads the description of a code's methods, which needs no ledger. */
 
-import { DESCRIBE_METHOD } from "../../types/programs/arguments.ts";
 import { decodeUtf8 } from "../../types/schema/utf8.ts";
 import { type Host, type Prepared, run, trap, VM_LIMITS } from "./vm/index.ts";
+import { DESCRIBE_METHOD } from "./wire/arguments.ts";
 
 const refuse = (): never => trap("a description has no state");
 const NO_STATE: Host = {

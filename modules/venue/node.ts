@@ -8,11 +8,11 @@ import { failureResponse, notFound } from "../../node/rpc/http/errors.ts";
 import { serve } from "../../node/rpc/http/serve.ts";
 import type { MarketsReader } from "../../types/markets/markets.ts";
 import { approversOf, decodeKeys } from "../../types/venue/announcement.ts";
-import { announcedAdmissionsOf, type ChainNames, describeAnnouncement } from "../../types/venue/description.ts";
 import { venueRoute } from "../../types/venue/routes.ts";
 import type { VenueState } from "../../types/venue/venue.ts";
 import { contractTermsOf } from "../markets/node/contract_terms.ts";
 import { venue } from "./api.ts";
+import { announcedAdmissionsOf, type ChainNames, describeAnnouncement } from "./wire/description.ts";
 
 interface VenueService extends ModuleService {
   readonly ledger: Pick<Ledger, "service">;

@@ -122,7 +122,7 @@ export function prebuildNameOf(root: string): string | undefined {
 /** For a path below one of the PREBUILT_FOLDERS. */
 export const isPrebuildSource = (file: string): boolean => file.endsWith(".ts") && !/^modules[\\/]\w+[\\/]test[\\/]/.test(file);
 
-const NODE_SOURCE = new RegExp(`^(?!modules/\\w+/(sim|commands|panel)\\b)(${NODE_FOLDERS.join("|")})/`);
+const NODE_SOURCE = new RegExp(`^(?!modules/\\w+/(sim|commands|panel|client|bench)\\b)(${NODE_FOLDERS.join("|")})/`);
 
 export const isNodeSource = (source: string): boolean => NODE_SOURCE.test(source);
 

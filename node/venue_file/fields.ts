@@ -2,6 +2,7 @@
  *  takes NO for false or 0.10 for a float. `meta` describes the same value to editors, whose YAML has numbers and booleans. */
 
 import * as z from "zod";
+import { FEED_SYMBOL_RULE, isFeedSymbol } from "../../types/assets/feed_symbols.ts";
 import { isSymbol, SYMBOL_RULE } from "../../types/assets/symbols.ts";
 import {
   formatPercent,
@@ -16,7 +17,6 @@ import {
 import type { NamedAsset } from "../../types/markets/listing.ts";
 import { isRecord } from "../../types/modules/declaration_check.ts";
 import { meantHint } from "../../types/near.ts";
-import { FEED_SYMBOL_RULE, isFeedSymbol } from "../../types/oracles/feeds.ts";
 import { DURATION_PATTERN, formatDuration, parseDuration } from "../command/duration.ts";
 
 /** A decimal, with the symbol of its asset if one was written. */

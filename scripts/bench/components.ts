@@ -1,6 +1,10 @@
-/** Benchmarks of single parts. Each lives in a file of its own beside this one, so that it can be run alone, and returns an object of
+/** Benchmarks of single parts. Each lives in a file of its own, so that it can be run alone, and returns an object of
  *  figures whose names end in their unit (`…Us`, `…Ms`, `…PerSecond`); objects inside of it are figures of the same part. */
 
+import { globSync } from "node:fs";
+import { join } from "node:path";
+import { pathToFileURL } from "node:url";
+import { PROJECT_ROOT } from "../../node/command/paths.ts";
 import type { CalibrationName } from "./calibration.ts";
 import type { Figure } from "./report.ts";
 
@@ -15,10 +19,9 @@ export interface ComponentBench {
 
 const LEDGER_ACCOUNTS = 100_000;
 const MARKET_ORDERS = 1_000_000;
-const MARGIN_ACCOUNTS = 100_000;
 const SNAPSHOT_ACCOUNTS = 1_000_000;
 
-export const COMPONENT_BENCHES: readonly ComponentBench[] = [
+const OWN_BENCHES: readonly ComponentBench[] = [
   {
     name: "storage",
     about: "durable saves beside a bare append and fdatasync of the same size; reads",
@@ -71,60 +74,6 @@ export const COMPONENT_BENCHES: readonly ComponentBench[] = [
     run: async () => (await import("./markets_bench.ts")).benchMarkets({ orders: MARKET_ORDERS }),
   },
   {
-    name: "margin",
-    about: `perpetuals: a fill beside a spot fill; new marks for ${MARGIN_ACCOUNTS} accounts in calm, in a crash, and with deleveraging`,
-    relativeTo: "hash64Us",
-    run: async () => (await import("./margin_bench.ts")).benchMargin({ accounts: MARGIN_ACCOUNTS }),
-  },
-  {
-    name: "options",
-    about: "new marks for 500 series and 1,000 portfolios, and a block without transactions beside them",
-    relativeTo: "hash64Us",
-    run: async () => (await import("./options_bench.ts")).benchOptions({ series: 500, portfolios: 1_000 }),
-  },
-  {
-    name: "lending",
-    about: "new values for 8,192 debtors, a charge of interest, and a sale of their collateral",
-    relativeTo: "hash64Us",
-    run: async () => (await import("./lending_bench.ts")).benchLending({ debtors: 8_192 }),
-  },
-  {
-    name: "guards",
-    about: "a spot fill and a perpetual's fill, with the guards and without",
-    relativeTo: "hash64Us",
-    run: async () => (await import("./guards_bench.ts")).benchGuards(),
-  },
-  {
-    name: "bridges",
-    about: "the blocks that send, relay and settle 1, 20 and 350 packets of a bridge",
-    relativeTo: "hash64Us",
-    run: async () => (await import("./bridges_bench.ts")).benchBridges(),
-  },
-  {
-    name: "rollups",
-    about: "a rollup of 65,536 steps: its batches on the chain, their replay, and the refutation of a false claim",
-    relativeTo: "hash64Us",
-    run: async () => (await import("./rollups_bench.ts")).benchRollups(),
-  },
-  {
-    name: "channels",
-    about: "payments and trades in state channels, over WebSockets and synced on both sides",
-    relativeTo: "hash64Us",
-    run: async () => (await import("./channels_bench.ts")).benchChannels(),
-  },
-  {
-    name: "hidden",
-    about: "proving and verifying the withdrawal, band and order of a hidden account",
-    relativeTo: "hash64Us",
-    run: async () => (await import("./hidden_bench.ts")).benchHidden(),
-  },
-  {
-    name: "reconcile",
-    about: "a statement of 10,000 entries and one of 100,000: read, compared and reported",
-    relativeTo: "hash64Us",
-    run: async () => (await import("./reconcile_bench.ts")).benchReconcile(),
-  },
-  {
     name: "auctions",
     about: "version 2 of the markets beside version 1, and an auction of 16,384 orders",
     relativeTo: "hash64Us",
@@ -135,18 +84,6 @@ export const COMPONENT_BENCHES: readonly ComponentBench[] = [
     about: "two busy markets on two threads beside one, and the move of a market with 10,000 orders",
     relativeTo: "hash64Us",
     run: async () => (await import("./shards_bench.ts")).benchShards(),
-  },
-  {
-    name: "vm",
-    about: "programs: metered against plain code, hostile loops, and compile bombs",
-    relativeTo: "hash64Us",
-    run: async () => (await import("./vm_bench.ts")).benchVm(),
-  },
-  {
-    name: "programs",
-    about: "programs on the ledger: a call of the vault, and the time of a unit of fuel in host calls",
-    relativeTo: "hash64Us",
-    run: async () => (await import("./programs_bench.ts")).benchPrograms(),
   },
   {
     name: "sealing",
@@ -179,6 +116,15 @@ export const COMPONENT_BENCHES: readonly ComponentBench[] = [
     run: async () => (await import("./dashboard_bench.ts")).benchDashboard(),
   },
 ];
+
+/** A module lists its benchmarks in `bench/index.ts`. They are found by path, because they use test fixtures, which the package lacks. */
+export async function listComponentBenches(): Promise<readonly ComponentBench[]> {
+  const paths = globSync("modules/*/bench/index.ts", { cwd: PROJECT_ROOT }).sort();
+  const lists: readonly { readonly benches: readonly ComponentBench[] }[] = await Promise.all(
+    paths.map((path) => import(pathToFileURL(join(PROJECT_ROOT, path)).href)),
+  );
+  return [...OWN_BENCHES, ...lists.flatMap(({ benches }) => benches)];
+}
 
 const UNITS: readonly (readonly [suffix: RegExp, unit: string])[] = [
   [/PerSecond$/, "per s"],

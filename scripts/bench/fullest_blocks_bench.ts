@@ -21,6 +21,7 @@ import {
 } from "../../modules/margin/sim/world.ts";
 import { OptionsWorld } from "../../modules/options/test/options_world.ts";
 import { state as shardsState } from "../../modules/shards/state/index.ts";
+import { statements } from "../../modules/statements/api.ts";
 import { state as statementsState } from "../../modules/statements/state/index.ts";
 import { loadSealingSuite } from "../../node/machine/sealing_suite.ts";
 import { gasSlot } from "../../types/fees/work.ts";
@@ -28,7 +29,6 @@ import { LATEST_REVISION } from "../../types/revisions.ts";
 import type { SealingSuite } from "../../types/sealing/sealing.ts";
 import { SHARDS_MAX } from "../../types/shards/limits.ts";
 import { shards } from "../../types/shards/shards.ts";
-import { statements } from "../../types/statements/statements.ts";
 import { type Filling, fullOf, OPEN_MAX, range, type Timed, timeBlock } from "./fullest_block.ts";
 import { loadHasher } from "./ledger_bench.ts";
 

@@ -12,7 +12,7 @@ import { BUILT_CLUSTER_BENCH } from "./built_cluster.ts";
 import { calibrate } from "./calibration.ts";
 import { CLUSTER_BENCHES } from "./cluster.ts";
 import { describeComparison, ROWS } from "./comparison.ts";
-import { COMPONENT_BENCHES, figuresOf } from "./components.ts";
+import { figuresOf, listComponentBenches } from "./components.ts";
 import { FAST_FINALITY_BENCHES } from "./fast_finality_bench.ts";
 import { FLOOD_BENCH } from "./flood_bench.ts";
 import { FLOODED_PERPS_BENCH } from "./flooded_perps.ts";
@@ -24,6 +24,7 @@ import { RECOVERY_BENCHES } from "./recovery.ts";
 import { describeReport, type Figure, machineLineOf, type Report, reportJson, type Section, writeReport } from "./report.ts";
 import { SEALED_CLUSTER_BENCH } from "./sealed_cluster.ts";
 
+const COMPONENT_BENCHES = await listComponentBenches();
 const CLUSTERS = [
   ...CLUSTER_BENCHES,
   SEALED_CLUSTER_BENCH,

@@ -53,7 +53,8 @@ const withoutDescriptions = {
   name: "without-descriptions",
   enforce: "pre",
   transform(code, id) {
-    if (!/\/types\/(rpc\/\w+|\w+\/routes|fees\/(forecast|gas_route)|modules\/declaration_json)\.ts$/.test(id)) return undefined;
+    if (!/\/(types\/(rpc\/\w+|\w+\/routes|fees\/(forecast|gas_route)|modules\/declaration_json)|wire\/routes)\.ts$/.test(id))
+      return undefined;
     return code
       .replace(/\.(describe|named)\(\s*("[^"\\]*"|'[^'\\]*'),?\s*\)/g, "")
       .replace(/\b(summary|advice|error|notFound|busy): "[^"\\]*"/g, '$1: ""');
@@ -65,7 +66,7 @@ const withoutAdvice = {
   name: "without-advice",
   enforce: "pre",
   transform(code, id) {
-    if (!/\/types\/(venue|oracles)\/\1\.ts$/.test(id)) return undefined;
+    if (!/\/(types\/venue\/venue|modules\/oracles\/api)\.ts$/.test(id)) return undefined;
     return code.replace(/^ {2}errors: \{\n( {4}.*\n)+/m, (errors) => errors.replace(/^( {4}\w+): ["`].*["`],$/gm, '$1: "Not shown.",'));
   },
 };
@@ -74,7 +75,8 @@ const withoutAdvice = {
 const withoutConstantChecks = {
   name: "without-constant-checks",
   enforce: "pre",
-  transform: (code, id) => (/\/types\/.*\.ts$/.test(id) ? code.replace(/^assert\((.*|\n( .*\n)+)\);$/gm, "") : undefined),
+  transform: (code, id) =>
+    /\/(types\/.*|modules\/\w+\/(api|wire\/.*))\.ts$/.test(id) ? code.replace(/^assert\((.*|\n( .*\n)+)\);$/gm, "") : undefined,
 };
 
 /** A bundler keeps every method of a client. Only the wallet of hidden accounts has one, and it neither calls these nor joins orders. */
@@ -82,7 +84,8 @@ const withoutUnusedMethods = {
   name: "without-unused-methods",
   enforce: "pre",
   transform(code, id) {
-    if (id.endsWith("/client/hidden/index.ts")) return code.replace(/^ {6}(show|accountDeposit|close|offer|deal|keep|open): .*\n/gm, "");
+    if (id.endsWith("/modules/hidden/client/index.ts"))
+      return code.replace(/^ {6}(show|accountDeposit|close|offer|deal|keep|open): .*\n/gm, "");
     if (!id.endsWith("/client/modules/client.ts")) return undefined;
     return code.replace(/^ {4}(pay|balance|deposits|watch|faucet): .*\n/gm, "").replace("options.joinOrders === true", "false");
   },

@@ -1,7 +1,7 @@
 /** `sealstone/channels`: the store, the provider and the watchtower of state channels, for programs on Node and Deno. */
 
-export type { ProviderEvent, QuoteQuestion } from "../../client/channels/provider.ts";
-export type { TowerEvent } from "../../client/channels/tower.ts";
+export type { ProviderEvent, QuoteQuestion } from "../../modules/channels/client/provider.ts";
+export type { TowerEvent } from "../../modules/channels/client/tower.ts";
 export type { ChannelPrices } from "../../modules/channels/commands/prices.ts";
 export {
   nativeSuite,

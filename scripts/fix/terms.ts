@@ -2,11 +2,11 @@
 
 import { formatSize, type MarketInfo, parseSize } from "../../client/catalog.ts";
 import { ClientError } from "../../client/index.ts";
-import { MARGIN_SUBACCOUNT, termsFor } from "../../client/margin/terms.ts";
 import { placeOrder, replaceOrder } from "../../client/market_operations.ts";
 import { previewOrder } from "../../client/market_preview.ts";
 import { notPerpetual, notSent } from "../../client/markets/orders.ts";
 import { asInput } from "../../client/modules/assets.ts";
+import { MARGIN_SUBACCOUNT, termsFor } from "../../modules/margin/client/terms.ts";
 import type { OrderMode } from "../../types/markets/market_operation.ts";
 import type { Operation } from "../../types/transactions/transaction.ts";
 import { type Fields, parseTime } from "./message.ts";

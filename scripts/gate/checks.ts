@@ -176,5 +176,5 @@ function nestedProjects(): string[] {
 
 export function pureFolders(): string[] {
   const { include } = JSON.parse(readFileSync(join(PROJECT_ROOT, PURE_PROJECT), "utf8")) as { include: readonly string[] };
-  return include.map((path) => basename(path));
+  return include.filter((path) => !path.includes("*")).map((path) => basename(path));
 }

@@ -2,11 +2,11 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { createRouteCaller } from "../../client/route_caller.ts";
+import { oracles } from "../../modules/oracles/api.ts";
 import { clientOf, succeeded } from "../../node/cli/client.ts";
 import { answered, baseUrlOf, type NodeChoice, rpcOf } from "../../node/cli/node_option.ts";
 import type { PlanNames } from "../../node/config/plan_names.ts";
 import { type SignedPlan, signedPlanCodec } from "../../types/modules/upgrade_plan.ts";
-import { oracles } from "../../types/oracles/oracles.ts";
 import { type ModulesResponse, planCheckRoute } from "../../types/rpc/module_routes.ts";
 
 export interface Trial {

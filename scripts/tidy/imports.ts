@@ -61,6 +61,10 @@ const PACKAGE_OWNERS: readonly { readonly pattern: RegExp; readonly folders: rea
 
 /** Outside `modules/`, only these import a module. */
 const MODULE_IMPORTERS = ["scripts", "test"];
+/** The SDK's index exports the modules' clients, and the markets' client names expired series from the events of options. */
+const SDK_IMPORTERS = ["client/index.ts", "client/markets/expired_series.ts"];
+/** All that a file contains which only keeps a released path working. */
+const RELEASED_PATH = /^\/\*\* A released path\. \*\/\s(export \* from|import) "[^"]+";\n$/;
 const FOLDERS_WITHOUT_OWNERSHIP = ["scripts", "test"];
 
 interface Import {
@@ -94,13 +98,15 @@ function findCircles(imports: ReadonlyMap<SourceFile, readonly Import[]>): Findi
 
 function validate(file: SourceFile, { node, specifier, isTypeOnly }: Import): Finding[] {
   const refuse = (rule: string, message: string): Finding[] => [{ path: file.path, line: lineOfNode(file, node), rule, message }];
+  if (RELEASED_PATH.test(file.text)) return [];
   const row = rowOf(file);
   if (!specifier.startsWith(".")) return validatePackage(row, specifier, refuse);
   const target = posix.join(posix.dirname(file.path), specifier);
   const folder = folderOf(target);
   if (folder === "..") return refuse("import-direction", `${specifier} is outside of the project`);
   if (partOf(target) !== undefined) {
-    const isAllowed = partOf(file.path) !== undefined || MODULE_IMPORTERS.includes(row);
+    const isForSdk = SDK_IMPORTERS.includes(file.path) && ["api", "client"].includes(partOf(target) ?? "");
+    const isAllowed = partOf(file.path) !== undefined || MODULE_IMPORTERS.includes(row) || isForSdk;
     const error = isAllowed
       ? findPartError({ from: file.path, to: target })
       : `${row} may not import a module: take the list as an argument`;

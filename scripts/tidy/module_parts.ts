@@ -1,18 +1,20 @@
 /** Import rules inside `modules/`. A module's folder has parts that run in different places, and each part may import only what is there too. */
 
-export type ModulePart = "list" | "api" | "state" | "browser" | "node" | "commands" | "sim" | "test";
+export type ModulePart = "list" | "api" | "state" | "client" | "browser" | "node" | "commands" | "sim" | "bench" | "test";
 
 const PARTS_BY_NAME: Readonly<Record<string, ModulePart>> = {
   state: "state",
-  client: "browser",
+  client: "client",
   panel: "browser",
   node: "node",
   commands: "commands",
   sim: "sim",
+  bench: "bench",
   test: "test",
 };
 
-/** The part that a file belongs to, by the file or folder name below its module. Undefined outside `modules/`. */
+/** The part that a file belongs to, by the file or folder name below its module. Any other name, such as `wire/` or `crypto/`, is
+ *  pure like `api.ts`. Undefined outside `modules/`. */
 export function partOf(path: string): ModulePart | undefined {
   const [top, , name] = path.split("/");
   if (top !== "modules") return undefined;
@@ -26,10 +28,12 @@ export const ROWS_OF_PARTS: Readonly<Record<ModulePart, string>> = {
   list: "modules",
   api: "crypto",
   state: "ledger",
+  client: "client",
   browser: "client/dashboard",
   node: "node",
   commands: "node/cli",
   sim: "testnet",
+  bench: "scripts",
   test: "test",
 };
 
@@ -37,11 +41,13 @@ const PARTS_ALLOWED: Readonly<Record<ModulePart, readonly ModulePart[]>> = {
   list: ["list", "api", "state", "browser", "node", "commands", "sim"],
   api: ["api"],
   state: ["api", "state"],
-  browser: ["api", "browser"],
+  client: ["api", "client"],
+  browser: ["api", "client", "browser"],
   node: ["api", "state", "browser", "node"],
-  commands: ["api", "state", "browser", "node", "commands"],
-  sim: ["api", "state", "browser", "node", "commands", "sim"],
-  test: ["list", "api", "state", "browser", "node", "commands", "sim", "test"],
+  commands: ["api", "state", "client", "browser", "node", "commands"],
+  sim: ["api", "state", "client", "browser", "node", "commands", "sim"],
+  bench: ["list", "api", "state", "client", "node", "commands", "sim", "bench", "test"],
+  test: ["list", "api", "state", "client", "browser", "node", "commands", "sim", "test"],
 };
 
 /** Why one file of `modules/` may not import another; undefined if it may. */

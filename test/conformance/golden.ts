@@ -15,10 +15,10 @@ import {
   validatorSetContext,
 } from "../../crypto/hashes.ts";
 import { publicKeysOf, sealKeyFile } from "../../crypto/key_file.ts";
+import { evidenceCodec as bridgeEvidenceCodec } from "../../modules/bridges/wire/evidence.ts";
 import { bidCodec, bidSigningBytes, bundleContentCodec, bundleLabelOf, encodeBundle, offeredBidCodec } from "../../types/blocks/bid.ts";
 import { blockCodec, blockHeaderCodec, proposalCodec } from "../../types/blocks/block.ts";
 import { boundaryCodec } from "../../types/blocks/boundary.ts";
-import { evidenceCodec as bridgeEvidenceCodec } from "../../types/bridges/evidence.ts";
 import { asciiBytes, toHex } from "../../types/bytes.ts";
 import type { Codec } from "../../types/codec.ts";
 import { HashColumn } from "../../types/collections/hash_column.ts";

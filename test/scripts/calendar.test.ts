@@ -11,7 +11,7 @@ import { timeText as settlementTime } from "../../modules/settlement/commands/se
 import { formatTime, parseTime } from "../../scripts/fix/message.ts";
 import { readResetTime } from "../../scripts/fix/trading_day.ts";
 import { readableLine } from "../../testnet/control/log_lines.ts";
-import { expiryNameOf, parseExpiry } from "../../types/options/symbols.ts";
+import { expiryNameOf, parseExpiry } from "../../types/markets/series_symbols.ts";
 import { withHttpZone } from "../../types/rpc/http_date.ts";
 
 const DAY_MS = 86_400_000;

@@ -204,7 +204,7 @@ t.test(
     typeof ${from("scripts/entries/ccxt.ts")}.sealstone,
     typeof ${from("scripts/entries/ccxt_required.ts")}.sealstone,
     typeof ${from("modules/validity/node/kimchi/library.ts")}.requireLibrary().backend,
-    typeof (await ${from("node/machine/erasure_code.ts")}.loadErasureCode()),
+    typeof (await ${from("modules/blobs/node/erasure_code.ts")}.loadErasureCode()),
     typeof ${from("modules/statements/commands/books/libraries.ts")}.loadLibrary("pg").Client,
     typeof (await import(${from("modules/programs/commands/compiler.ts")}.findCompiler())).main,
   ].join(" "));`;

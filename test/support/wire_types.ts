@@ -1,10 +1,10 @@
 /** Every wire type with its arbitrary, in one table, so that no test of encodings forgets one. */
 
 import fc from "fast-check";
+import { evidenceCodec as bridgeEvidenceCodec } from "../../modules/bridges/wire/evidence.ts";
 import { bidCodec, bundleContentCodec, offeredBidCodec } from "../../types/blocks/bid.ts";
 import { blockCodec, blockHeaderCodec, proposalCodec } from "../../types/blocks/block.ts";
 import { boundaryCodec } from "../../types/blocks/boundary.ts";
-import { evidenceCodec as bridgeEvidenceCodec } from "../../types/bridges/evidence.ts";
 import type { Codec, DecodeFailure } from "../../types/codec.ts";
 import {
   firstGenesisCodec,

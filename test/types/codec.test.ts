@@ -2,7 +2,7 @@
  *  encoding of the value they decode to. The second half is stated as `isRefusedOrCanonical` and tried on truncations, appended
  *  bytes, flipped bits, overwritten offsets, spliced encodings and noise. */
 
-import { readdirSync, readFileSync } from "node:fs";
+import { globSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { type ByteViews, UintNumberType } from "@chainsafe/ssz";
@@ -72,11 +72,9 @@ t.test("defineCodec: a version that is no byte or zero, assertion", async (t) =>
   }
 });
 
-t.test("defineCodec: every codec of types/, in the table of these tests", async (t) => {
-  const folder = path.resolve(import.meta.dirname, "..", "..", "types");
-  const sources = readdirSync(folder, { recursive: true, encoding: "utf8" })
-    .filter((name) => name.endsWith(".ts"))
-    .map((name) => readFileSync(path.join(folder, name), "utf8"));
+t.test("defineCodec: every codec of types/ and of the modules' wire/, in the table of these tests", async (t) => {
+  const cwd = path.resolve(import.meta.dirname, "..", "..");
+  const sources = globSync(["types/**/*.ts", "modules/*/wire/**/*.ts"], { cwd }).map((name) => readFileSync(path.join(cwd, name), "utf8"));
   const defined = sources.flatMap((source) =>
     [...source.matchAll(/(?:defineCodec\(|Codec<.*> = )\{\s*name: "(\w+)"/g)].map((match) => match[1]),
   );

@@ -37,13 +37,14 @@ export type Case = ScenarioCase | ProcessScenarioCase;
 const SEEDS = 2 ** 32;
 
 /** Throws CommandFailure "usage" if a scenario cannot be read, or the driver cannot run it. */
-export function readCases(options: ChaosRunOptions): readonly Case[] {
+export function readCases(options: ChaosRunOptions, processScenarios = PROCESS_SCENARIOS): readonly Case[] {
   if (options.soak !== undefined) return [soakCase(options, options.soak)];
-  const cases = options.scenarios.map((name) => scriptedCase(name, options) ?? readCase(name, options));
+  const cases = options.scenarios.map((name) => scriptedCase(name, options, processScenarios) ?? readCase(name, options));
   if (options.checkout !== undefined && !cases.some((each) => each.type === "story" && each.scripted.takesCheckout)) {
     throw new CommandFailure(
       "usage",
-      `--from goes with ${PROCESS_SCENARIOS.filter(({ takesCheckout }) => takesCheckout)
+      `--from goes with ${processScenarios
+        .filter(({ takesCheckout }) => takesCheckout)
         .map(({ name }) => name)
         .join(", ")}`,
     );
@@ -59,8 +60,8 @@ export function readScenario(name: string, modules: readonly SimulatedModule[]):
 }
 
 /** Undefined if no process scenario has this name. */
-function scriptedCase(name: string, options: ChaosRunOptions): ProcessScenarioCase | undefined {
-  const scripted = PROCESS_SCENARIOS.find((each) => each.name === name.replaceAll("-", "_"));
+function scriptedCase(name: string, options: ChaosRunOptions, known: readonly ProcessScenario[]): ProcessScenarioCase | undefined {
+  const scripted = known.find((each) => each.name === name.replaceAll("-", "_"));
   if (scripted === undefined) return undefined;
   const { driver, checkout } = options;
   if (driver === "simulated") throw new CommandFailure("usage", `${name} is about real processes: leave out --driver simulated`);

@@ -8,6 +8,7 @@ import { describeTally } from "../../simulator/modules/tally.ts";
 import { type JunitCase, renderJunit } from "../../simulator/report/junit.ts";
 import { readCases } from "./cases.ts";
 import type { ChaosRunOptions } from "./options.ts";
+import type { ProcessScenario } from "./process_scenarios/scenario.ts";
 import { renderChaosPage } from "./report/page.ts";
 import type { RunRecord } from "./report/record.ts";
 import { type Endings, runCase, type ScenarioResult } from "./run_case.ts";
@@ -17,13 +18,16 @@ const SOAK_LINE_EVERY_MS = 10_000;
 
 /** Resolves to the exit code. Throws CommandFailure "usage" before anything starts if a scenario cannot be read, or the driver cannot run
  *  it. */
-export async function runChaos(options: ChaosRunOptions, endings: Endings): Promise<number> {
+export async function runChaos(
+  options: ChaosRunOptions & { readonly processScenarios: readonly ProcessScenario[] },
+  endings: Endings,
+): Promise<number> {
   const { driver, junitFile, reportFile } = options;
   const output = createOutput({
     ...{ json: options.json, stdout: process.stdout, stderr: process.stderr, nowMs: () => performance.now() },
     ...(options.soak === undefined ? {} : { liveLineEveryMs: SOAK_LINE_EVERY_MS }),
   });
-  const cases = readCases(options);
+  const cases = readCases(options, options.processScenarios);
   for (const file of [junitFile, reportFile]) if (file !== undefined) write(file, "");
   const records: RunRecord[] = [];
   const results: ScenarioResult[] = [];

@@ -5,7 +5,7 @@ import { listLibrary } from "../../simulator/scenario/library.ts";
 import { readScenario } from "./cases.ts";
 import { DRIVERS, type DriverName } from "./options.ts";
 import { planProcesses } from "./plan.ts";
-import { PROCESS_SCENARIOS } from "./process_scenarios/all.ts";
+import type { ProcessScenario } from "./process_scenarios/scenario.ts";
 
 export interface ListedScenario {
   readonly name: string;
@@ -29,12 +29,15 @@ const FEATURED = [
 
 const GROUPS = { "Both drivers:": "process,simulated", "Only real processes:": "process", "Only --driver simulated:": "simulated" };
 
-export function listScenarios(modules: readonly SimulatedModule[]): readonly ListedScenario[] {
+export function listScenarios(
+  modules: readonly SimulatedModule[],
+  processScenarios: readonly ProcessScenario[],
+): readonly ListedScenario[] {
   const files = listLibrary(modules).map(({ name, purpose }): ListedScenario => {
     const isForBoth = planProcesses(readScenario(name, modules), modules).ok;
     return { name, drivers: isForBoth ? DRIVERS : ["simulated"], purpose };
   });
-  return [...files, ...PROCESS_SCENARIOS.map(({ name, purpose }): ListedScenario => ({ name, drivers: ["process"], purpose }))];
+  return [...files, ...processScenarios.map(({ name, purpose }): ListedScenario => ({ name, drivers: ["process"], purpose }))];
 }
 
 export function describeList(scenarios: readonly ListedScenario[], { all }: { readonly all: boolean }): string {

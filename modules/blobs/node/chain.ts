@@ -1,11 +1,11 @@
 /** What a node knows of blobs from its executed state. */
 
 import type { ModulesReader } from "../../../ledger/modules/interface.ts";
-import type { Announcement } from "../../../types/blobs/announcement.ts";
-import type { BlobRecord } from "../../../types/blobs/blobs.ts";
 import type { ChainId } from "../../../types/ids.ts";
 import type { ValidatorSet } from "../../../types/votes/validator_set.ts";
+import type { BlobRecord } from "../api.ts";
 import { blobs } from "../api.ts";
+import type { Announcement } from "../wire/announcement.ts";
 
 export type Blob = BlobRecord & Announcement;
 

@@ -1,13 +1,13 @@
 /** DA8: sends each validator its run, and makes the certificate of the first quorum that signs. */
 
-import type { PieceTree } from "../../../crypto/blobs/piece_tree.ts";
-import { encodeRuns } from "../../../crypto/blobs/runs.ts";
 import { assert } from "../../../types/assert.ts";
-import { blobSigningBytes, encodeCertificate } from "../../../types/blobs/announcement.ts";
-import { type Range, rangesOf } from "../../../types/blobs/layout.ts";
 import { type ChainId, ValidatorIndex } from "../../../types/ids.ts";
 import type { BlsSuite } from "../../../types/suites.ts";
 import { isQuorum, Signers, totalWeightOf, type ValidatorSet, weightOfSigners } from "../../../types/votes/validator_set.ts";
+import type { PieceTree } from "../crypto/piece_tree.ts";
+import { encodeRuns } from "../crypto/runs.ts";
+import { blobSigningBytes, encodeCertificate } from "../wire/announcement.ts";
+import { type Range, rangesOf } from "../wire/layout.ts";
 import type { Blob } from "./chain.ts";
 import type { Peers } from "./peers.ts";
 

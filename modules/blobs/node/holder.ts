@@ -1,9 +1,9 @@
 /** A validator's duty. DA2: it signs only for its own run, once that is on disk. DA7: it deletes a run only when its executed state allows
  *  it. No clock, network or promise, so the simulator runs it too. */
 
-import { encodeRuns, provenRunsOf } from "../../../crypto/blobs/runs.ts";
-import { blobSigningBytes } from "../../../types/blobs/announcement.ts";
-import { rangesOf } from "../../../types/blobs/layout.ts";
+import { encodeRuns, provenRunsOf } from "../crypto/runs.ts";
+import { blobSigningBytes } from "../wire/announcement.ts";
+import { rangesOf } from "../wire/layout.ts";
 import { type BlobChain, hasLapsed } from "./chain.ts";
 
 /** On the wire a refusal is its position here, from 1. */

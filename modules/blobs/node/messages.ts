@@ -1,10 +1,10 @@
 /** DA8: what nodes ask each other. A request is its type (1), the blob's number (8) and a body. A response is 0 and a body, or the number
  *  of a refusal. */
 
-import { RUNS_BYTES_MAX } from "../../../crypto/blobs/runs.ts";
-import { SAMPLES_MAX } from "../../../types/blobs/layout.ts";
 import { concatBytes } from "../../../types/bytes.ts";
 import { t } from "../../../types/schema/index.ts";
+import { RUNS_BYTES_MAX } from "../crypto/runs.ts";
+import { SAMPLES_MAX } from "../wire/layout.ts";
 import { REFUSALS, type Refusal } from "./holder.ts";
 
 export const PROTOCOL = "/sealstone/blobs/1";

@@ -1,12 +1,12 @@
 /** The thread that rebuilds blobs (DA4). It responds to each task with all pieces, or with null if the blob is void. */
 
 import { parentPort } from "node:worker_threads";
-import { rebuildBlob } from "../../../crypto/blobs/coding.ts";
-import { provenRunsOf } from "../../../crypto/blobs/runs.ts";
 import { useHashPairs } from "../../../crypto/hashes.ts";
-import { loadErasureCode } from "../../../node/machine/erasure_code.ts";
 import { assert } from "../../../types/assert.ts";
-import type { Commitment } from "../../../types/blobs/layout.ts";
+import { rebuildBlob } from "../crypto/coding.ts";
+import { provenRunsOf } from "../crypto/runs.ts";
+import type { Commitment } from "../wire/layout.ts";
+import { loadErasureCode } from "./erasure_code.ts";
 
 export interface RebuildTask {
   readonly blob: Commitment;

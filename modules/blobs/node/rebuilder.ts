@@ -2,13 +2,13 @@
  *  starts with the first task. */
 
 import { Worker } from "node:worker_threads";
-import { type PieceTree, type Run, wholeTreeOf } from "../../../crypto/blobs/piece_tree.ts";
-import { encodeRuns } from "../../../crypto/blobs/runs.ts";
 import { messageOf } from "../../../node/command/failure.ts";
 import { moduleFile } from "../../../node/command/module_file.ts";
-import { findErasureCode, INSTALL_CODE } from "../../../node/machine/erasure_code.ts";
 import { createBoundedMap } from "../../../types/collections/bounded_map.ts";
+import { type PieceTree, type Run, wholeTreeOf } from "../crypto/piece_tree.ts";
+import { encodeRuns } from "../crypto/runs.ts";
 import type { Blob } from "./chain.ts";
+import { findErasureCode, INSTALL_CODE } from "./erasure_code.ts";
 import type { RebuildTask } from "./rebuild_worker.ts";
 
 export interface Rebuilder {

@@ -1,8 +1,8 @@
 /** DA9: fetches pieces from their holders. Whatever does not verify against the root counts as silence. */
 
-import { isWithin, type PieceTree, type Run } from "../../../crypto/blobs/piece_tree.ts";
-import { countOf, distinctRunsOf, provenRunsOf } from "../../../crypto/blobs/runs.ts";
-import { DATA_PIECES } from "../../../types/blobs/layout.ts";
+import { isWithin, type PieceTree, type Run } from "../crypto/piece_tree.ts";
+import { countOf, distinctRunsOf, provenRunsOf } from "../crypto/runs.ts";
+import { DATA_PIECES } from "../wire/layout.ts";
 import type { Blob } from "./chain.ts";
 import type { Ask } from "./peers.ts";
 import type { Rebuilder } from "./rebuilder.ts";

@@ -1,14 +1,14 @@
 /** DA10: the routes that put, get and sample blobs, and their limits. */
 
 import type { Context } from "hono";
-import { wholeTreeOf } from "../../../crypto/blobs/piece_tree.ts";
-import { encodeRuns } from "../../../crypto/blobs/runs.ts";
 import type { ModuleView } from "../../../node/modules/interface.ts";
 import { badRequest, busy, failureResponse, notFound } from "../../../node/rpc/http/errors.ts";
 import { type ServedRoute, serve } from "../../../node/rpc/http/serve.ts";
 import { createBudget } from "../../../p2p/rate_limiter.ts";
-import { DATA_PIECES, pieceBytesOf } from "../../../types/blobs/layout.ts";
-import { getRoute, putRoute, sampleRoute } from "../../../types/blobs/routes.ts";
+import { wholeTreeOf } from "../crypto/piece_tree.ts";
+import { encodeRuns } from "../crypto/runs.ts";
+import { DATA_PIECES, pieceBytesOf } from "../wire/layout.ts";
+import { getRoute, putRoute, sampleRoute } from "../wire/routes.ts";
 import { type Blob, hasLapsed } from "./chain.ts";
 import { disperse } from "./dispersal.ts";
 import { type Peers, peersOf } from "./peers.ts";

@@ -2,8 +2,6 @@
 
 import { statfsSync } from "node:fs";
 import { setTimeout as pause } from "node:timers/promises";
-import { isWithin, type PieceTree } from "../../../crypto/blobs/piece_tree.ts";
-import { encodeRuns, provenRunsOf } from "../../../crypto/blobs/runs.ts";
 import { messageOf } from "../../../node/command/failure.ts";
 import { createBackgroundWork } from "../../../node/history/background.ts";
 import type { ModuleService, ServiceContext } from "../../../node/modules/service.ts";
@@ -11,6 +9,8 @@ import { createBudget } from "../../../p2p/rate_limiter.ts";
 import { createRealFiles } from "../../../storage/files/real_files.ts";
 import { createBoundedMap } from "../../../types/collections/bounded_map.ts";
 import { Epoch } from "../../../types/ids.ts";
+import { isWithin, type PieceTree } from "../crypto/piece_tree.ts";
+import { encodeRuns, provenRunsOf } from "../crypto/runs.ts";
 import { type BlobChain, blobReaderOf } from "./chain.ts";
 import { createHolder } from "./holder.ts";
 import type { Request, Response } from "./messages.ts";

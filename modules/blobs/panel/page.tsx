@@ -6,8 +6,8 @@ import type { PageProps } from "../../../client/dashboard/lazy_panel.tsx";
 import { Table } from "../../../client/dashboard/look/table.tsx";
 import { useQuery } from "../../../client/dashboard/use_query.ts";
 import { bytesText, momentText, numberText, shortHash } from "../../../client/dashboard/words.ts";
-import { DATA_PIECES, VALIDATORS_MIN } from "../../../types/blobs/layout.ts";
 import { t } from "../../../types/schema/index.ts";
+import { DATA_PIECES, VALIDATORS_MIN } from "../wire/layout.ts";
 import { Sampler } from "./sampler.tsx";
 
 const [BLOBS_MAX, EVERY_MS] = [12, 1_000];

@@ -1,13 +1,13 @@
 /** DA5: one sampling by this browser. The worker proves the blob's record; the page draws the pieces, and shows each as it verifies. */
 
 import { useEffect, useState } from "preact/hooks";
-import type { ProvenBlob } from "../../../client/blobs/light.ts";
-import { askSamples, type BlobSample, drawIndices, type Sampling } from "../../../client/blobs/sampling.ts";
 import { runTask } from "../../../client/dashboard/proof/prove.ts";
 import { bytesText, numberText } from "../../../client/dashboard/words.ts";
 import type { Answer } from "../../../client/http.ts";
 import { createRouteCaller } from "../../../client/route_caller.ts";
-import { SAMPLING_BITS } from "../../../types/blobs/layout.ts";
+import type { ProvenBlob } from "../client/light.ts";
+import { askSamples, type BlobSample, drawIndices, type Sampling } from "../client/sampling.ts";
+import { SAMPLING_BITS } from "../wire/layout.ts";
 
 interface Progress {
   readonly drawn?: Omit<Sampling, "bytes">;

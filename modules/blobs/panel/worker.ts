@@ -3,5 +3,5 @@
 import type { Tasks } from "../../../client/dashboard/proof/worker.ts";
 
 export const tasks: Tasks = {
-  blob: async ({ number }: { readonly number: number }, node) => (await import("../../../client/blobs/light.ts")).proveBlob(node, number),
+  blob: async ({ number }: { readonly number: number }, node) => (await import("../client/light.ts")).proveBlob(node, number),
 };

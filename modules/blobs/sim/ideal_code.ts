@@ -1,10 +1,10 @@
 /** A stand-in for Reed-Solomon, which is an optional dependency. It remembers what it has encoded, and restores that from any sufficient
  *  pieces of the encoding. From other pieces it returns other data, as the real code does. */
 
-import type { ErasureCode } from "../../../crypto/blobs/coding.ts";
 import { sha256 } from "../../../crypto/hashes.ts";
 import { assert } from "../../../types/assert.ts";
 import { bytesEqual, concatBytes, toHex } from "../../../types/bytes.ts";
+import type { ErasureCode } from "../crypto/coding.ts";
 
 const HASH_BYTES = 32;
 

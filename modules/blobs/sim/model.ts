@@ -4,9 +4,9 @@
 import { Buffer } from "node:buffer";
 import { validatorSetContext } from "../../../crypto/hashes.ts";
 import { decoded, implement, type ModuleContext } from "../../../ledger/modules/interface.ts";
-import type { BlobRecord } from "../../../types/blobs/blobs.ts";
 import { type Validator, validatorSetCodec } from "../../../types/votes/validator_set.ts";
 import type { NamespaceService } from "../../namespaces/state/service.ts";
+import type { BlobRecord } from "../api.ts";
 import { blobs } from "../api.ts";
 
 type Context = ModuleContext<typeof blobs> & { readonly namespaces: NamespaceService };

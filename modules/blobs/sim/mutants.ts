@@ -28,7 +28,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     class: "blobs",
     scenario: "blobs_weights",
-    file: "types/blobs/layout.ts",
+    file: "modules/blobs/wire/layout.ts",
     name: "runs-rounded-down",
     rule: "DA1",
     find: "Math.ceil((DATA_PIECES * weight)",
@@ -37,7 +37,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     ...SIMULATED,
-    file: "crypto/blobs/coding.ts",
+    file: "modules/blobs/crypto/coding.ts",
     name: "no-second-encoding",
     rule: "DA4",
     find: "tree.root === blob.root ?",

@@ -1,10 +1,10 @@
 /** DA11: without any f validators, all readers of a certified blob get its bytes, or all get `void`. */
 
-import { type ErasureCode, rebuildBlob } from "../../../crypto/blobs/coding.ts";
-import { provenRunsOf } from "../../../crypto/blobs/runs.ts";
 import type { Stream } from "../../../simulator/trace/streams.ts";
 import { bytesEqual } from "../../../types/bytes.ts";
 import { totalWeightOf, type ValidatorSet } from "../../../types/votes/validator_set.ts";
+import { type ErasureCode, rebuildBlob } from "../crypto/coding.ts";
+import { provenRunsOf } from "../crypto/runs.ts";
 import type { Blob } from "../node/chain.ts";
 import type { SimulatedHolder } from "./holders.ts";
 

@@ -1,17 +1,12 @@
 /** A sender of blobs on a simulated chain. Some blobs are badly encoded, some reach only a bare quorum, and some certificates are forged,
  *  late or repeated. On real nodes, `testnet --blobs` and the chaos scenarios of DA11 take its place. */
 
-import { encodeBlob } from "../../../crypto/blobs/coding.ts";
-import { type PieceTree, wholeTreeOf } from "../../../crypto/blobs/piece_tree.ts";
-import { encodeRuns } from "../../../crypto/blobs/runs.ts";
 import type { WorkloadKeys } from "../../../simulator/modules/declared.ts";
 import type { Fact } from "../../../simulator/trace/facts.ts";
 import { createStream, type Stream } from "../../../simulator/trace/streams.ts";
 import { type Actor, actorOf, feeOf } from "../../../simulator/workload/genesis.ts";
 import type { ModuleTraffic, SimulatedNodes, TrafficContext } from "../../../simulator/workload/module_traffic.ts";
 import { compose } from "../../../simulator/workload/traffic.ts";
-import { blobSigningBytes, encodeCertificate } from "../../../types/blobs/announcement.ts";
-import { piecesOf, type Range, rangesOf, VALIDATORS_MIN } from "../../../types/blobs/layout.ts";
 import { ValidatorIndex } from "../../../types/ids.ts";
 import type { Operation } from "../../../types/transactions/transaction.ts";
 import { isQuorum, Signers, totalWeightOf, type ValidatorSet, weightOfSigners } from "../../../types/votes/validator_set.ts";
@@ -19,7 +14,12 @@ import { namespaces } from "../../namespaces/api.ts";
 import { namesModule } from "../../oracles/sim/reporters.ts";
 import { slotsOf } from "../../oracles/sim/slots.ts";
 import { blobs } from "../api.ts";
+import { encodeBlob } from "../crypto/coding.ts";
+import { type PieceTree, wholeTreeOf } from "../crypto/piece_tree.ts";
+import { encodeRuns } from "../crypto/runs.ts";
 import { type Blob, blobReaderOf } from "../node/chain.ts";
+import { blobSigningBytes, encodeCertificate } from "../wire/announcement.ts";
+import { piecesOf, type Range, rangesOf, VALIDATORS_MIN } from "../wire/layout.ts";
 import { createHolders } from "./holders.ts";
 import { createIdealCode } from "./ideal_code.ts";
 import { type PutBlob, readWithoutFaulty } from "./readers.ts";

@@ -2,13 +2,13 @@
 
 import { validatorSetContext } from "../../../crypto/hashes.ts";
 import { decoded, implement, type ModuleContext, type ValuesOf } from "../../../ledger/modules/interface.ts";
-import { blobSigningBytes, decodeCertificate, encodeAnnouncement } from "../../../types/blobs/announcement.ts";
-import { BLOB_BYTES_MAX, feeOf, KEPT_KIB_MAX, paddedKibOf, piecesOf, VALIDATORS_MIN } from "../../../types/blobs/layout.ts";
 import { bytesEqual } from "../../../types/bytes.ts";
 import type { BlsSuite } from "../../../types/suites.ts";
 import { isQuorum, Signers, totalWeightOf, weightOfSigners } from "../../../types/votes/validator_set.ts";
 import type { NamespaceService } from "../../namespaces/state/service.ts";
 import { blobs } from "../api.ts";
+import { blobSigningBytes, decodeCertificate, encodeAnnouncement } from "../wire/announcement.ts";
+import { BLOB_BYTES_MAX, feeOf, KEPT_KIB_MAX, paddedKibOf, piecesOf, VALIDATORS_MIN } from "../wire/layout.ts";
 
 type Context = ModuleContext<typeof blobs> & { readonly namespaces: NamespaceService };
 

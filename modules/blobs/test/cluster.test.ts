@@ -5,7 +5,6 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import t from "tap";
 import { accountFromSeed, createClient } from "../../../client/index.ts";
-import { encodeBlob } from "../../../crypto/blobs/coding.ts";
 import { plannedModuleOf } from "../../../crypto/table_proof.ts";
 import { DEFAULT_PARAMETERS } from "../../../node/config/genesis_file.ts";
 import { loadBlsSuite } from "../../../node/machine/bls_suite.ts";
@@ -13,13 +12,14 @@ import { loadSealingSuite } from "../../../node/machine/sealing_suite.ts";
 import { runScenario } from "../../../simulator/run.ts";
 import { jsonOf, startLocal, until } from "../../../test/released/local_nodes.ts";
 import { findScenario, modules } from "../../../test/support/simulator.ts";
-import { announceBlob, certifyBlob, readBlob, sampleBlob } from "../../../testnet/modules/blob_steps.ts";
 import { writeNetworkFiles } from "../../../testnet/network_files.ts";
 import { FEE_ASSET } from "../../../testnet/parameters.ts";
-import { ANYBODY, namespaces } from "../../../types/namespaces/namespaces.ts";
 import { SEALING_SUITES } from "../../../types/sealing/sealing.ts";
+import { ANYBODY, namespaces } from "../../namespaces/api.ts";
 import { blobs } from "../api.ts";
+import { encodeBlob } from "../crypto/coding.ts";
 import { createIdealCode } from "../sim/ideal_code.ts";
+import { announceBlob, certifyBlob, readBlob, sampleBlob } from "../sim/testnet/steps.ts";
 
 t.setTimeout(120_000);
 

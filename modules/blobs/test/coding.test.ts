@@ -4,23 +4,17 @@ import { readFileSync } from "node:fs";
 import { ByteVectorType, VectorCompositeType } from "@chainsafe/ssz";
 import fc from "fast-check";
 import t from "tap";
-import { encodeBlob, rebuildBlob } from "../../../crypto/blobs/coding.ts";
-import { provenTreeOf, wholeTreeOf } from "../../../crypto/blobs/piece_tree.ts";
-import { CODE_PACKAGE, CODE_VERSION } from "../../../crypto/blobs/reed_solomon.ts";
-import { encodeRuns, isSampleOf, provenRunsOf } from "../../../crypto/blobs/runs.ts";
-import { findErasureCode, loadErasureCode } from "../../../node/machine/erasure_code.ts";
 import { createStream } from "../../../simulator/trace/streams.ts";
 import { readVectors } from "../../../test/support/vectors.ts";
-import {
-  blobOfEntry,
-  blobSigningBytes,
-  decodeCertificate,
-  encodeAnnouncement,
-  encodeCertificate,
-} from "../../../types/blobs/announcement.ts";
-import { PIECES_MAX, pieceBytesOf, piecesOf, rangesOf, sampleCountOf } from "../../../types/blobs/layout.ts";
 import { bytesEqual, toHex } from "../../../types/bytes.ts";
+import { encodeBlob, rebuildBlob } from "../crypto/coding.ts";
+import { provenTreeOf, wholeTreeOf } from "../crypto/piece_tree.ts";
+import { CODE_PACKAGE, CODE_VERSION } from "../crypto/reed_solomon.ts";
+import { encodeRuns, isSampleOf, provenRunsOf } from "../crypto/runs.ts";
+import { findErasureCode, loadErasureCode } from "../node/erasure_code.ts";
 import { createIdealCode } from "../sim/ideal_code.ts";
+import { blobOfEntry, blobSigningBytes, decodeCertificate, encodeAnnouncement, encodeCertificate } from "../wire/announcement.ts";
+import { PIECES_MAX, pieceBytesOf, piecesOf, rangesOf, sampleCountOf } from "../wire/layout.ts";
 
 const skip = findErasureCode() === undefined && `${CODE_PACKAGE} is not installed`;
 const stream = createStream(17, "blobs");

@@ -1,14 +1,14 @@
 /** A validator's holder and piece store, on a disk that loses what is not synced, and retrieval from holders that fail. */
 
 import t from "tap";
-import { encodeBlob } from "../../../crypto/blobs/coding.ts";
-import { countOf, encodeRuns } from "../../../crypto/blobs/runs.ts";
 import { FaultyDisk } from "../../../simulator/cluster/faulty_files.ts";
-import { rangesOf } from "../../../types/blobs/layout.ts";
+import { encodeBlob } from "../crypto/coding.ts";
+import { countOf, encodeRuns } from "../crypto/runs.ts";
 import { createHolder } from "../node/holder.ts";
 import { FREE_BYTES_MIN, openPieceStore } from "../node/piece_store.ts";
 import { gather, sample } from "../node/retrieval.ts";
 import { createIdealCode } from "../sim/ideal_code.ts";
+import { rangesOf } from "../wire/layout.ts";
 
 t.setTimeout(60_000);
 

@@ -3,13 +3,13 @@
 import { randomBytes } from "node:crypto";
 import t from "tap";
 import { blobs, createLightClient, createRpc, namespace, testnetAccount } from "../../../client/index.ts";
-import { findErasureCode, loadErasureCode } from "../../../node/machine/erasure_code.ts";
 import { failureResponse } from "../../../node/rpc/http/errors.ts";
 import { openBrowser } from "../../../scripts/bench/chromium.ts";
 import { openPage } from "../../../scripts/docs/open_page.ts";
 import { startTestnet } from "../../../scripts/entries/testnet.ts";
 import { checkLayout } from "../../../test/client/dashboard/layout.ts";
 import { createNativeClient } from "../../../test/support/native_client.ts";
+import { findErasureCode, loadErasureCode } from "../node/erasure_code.ts";
 import "../../../test/support/native_routines.ts";
 import { DESK, WAIT_MS_MAX, watchErrors } from "../../../test/testnet/dashboard_journeys.ts";
 import { executable, hasNoBrowser } from "../../../test/testnet/example_page.ts";

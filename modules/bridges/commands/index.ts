@@ -3,8 +3,8 @@
 import type { ModuleCommands } from "../../../node/cli/commands.ts";
 import { HELP_GROUPS } from "../../../node/command/help_groups.ts";
 import { smallFeeAmount } from "../../../node/config/plan_values.ts";
-import { NO_THAW } from "../../../types/bridges/bridges.ts";
-import { HOLD_MS_DEFAULT } from "../../../types/bridges/terms.ts";
+import { NO_THAW } from "../api.ts";
+import { HOLD_MS_DEFAULT } from "../wire/terms.ts";
 import { addReading, addVenue } from "./bridge.ts";
 import { addCall, addPledges } from "./packets.ts";
 import { addRelay } from "./relay.ts";

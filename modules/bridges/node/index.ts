@@ -1,9 +1,9 @@
 /** Bridges in a node: proofs for relayers and senders, and metrics. */
 
 import type { NodeModule } from "../../../node/modules/interface.ts";
-import { BRIDGE_STATES } from "../../../types/bridges/terms.ts";
 import type { InferShape } from "../../../types/schema/index.ts";
 import type { bridges } from "../api.ts";
+import { BRIDGE_STATES } from "../wire/terms.ts";
 import { bridgeRoutes } from "./routes.ts";
 import { activeOf, type BridgesService, startService } from "./service.ts";
 

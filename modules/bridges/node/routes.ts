@@ -1,17 +1,17 @@
 /** BR46: serves the proofs of a bridge's end, all from the newest certified state. */
 
-import { collectRelayProofs } from "../../../crypto/bridges/relay_proofs.ts";
 import type { ActiveModule } from "../../../ledger/modules/reader.ts";
 import type { ModuleView } from "../../../node/modules/interface.ts";
 import { busy, failureResponse, notFound, type RpcFailure } from "../../../node/rpc/http/errors.ts";
 import { type ServedRoute, serve } from "../../../node/rpc/http/serve.ts";
-import { pageOf } from "../../../types/bridges/packet.ts";
-import { lacks } from "../../../types/bridges/relay_plan.ts";
-import { ENTRY_KEYS, type EntryTable, PAGES_MAX, proofsRoute, relayRoute } from "../../../types/bridges/routes.ts";
-import { TICKETS } from "../../../types/bridges/terms.ts";
 import type { InputOf, ResponseOf } from "../../../types/rpc/route.ts";
 import type { InferShape } from "../../../types/schema/index.ts";
 import { bridges } from "../api.ts";
+import { collectRelayProofs } from "../crypto/relay_proofs.ts";
+import { pageOf } from "../wire/packet.ts";
+import { lacks } from "../wire/relay_plan.ts";
+import { ENTRY_KEYS, type EntryTable, PAGES_MAX, proofsRoute, relayRoute } from "../wire/routes.ts";
+import { TICKETS } from "../wire/terms.ts";
 import { activeOf, type BridgesService, type CertifiedEnd } from "./service.ts";
 
 interface Question<Proofs> {

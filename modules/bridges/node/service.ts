@@ -3,7 +3,7 @@
 import type { ActiveModule, FrozenModules, ModulesReader } from "../../../ledger/modules/reader.ts";
 import type { CertifiedState, ModuleService, ServiceContext } from "../../../node/modules/service.ts";
 import { type Budget, createBudget } from "../../../p2p/rate_limiter.ts";
-import type { BridgeRecord } from "../../../types/bridges/bridges.ts";
+import type { BridgeRecord } from "../api.ts";
 import { bridges } from "../api.ts";
 
 /** One end of a bridge in the newest certified state. */

@@ -2,10 +2,10 @@
 
 import { FUNDS } from "../../../simulator/workload/genesis.ts";
 import type { ExecutableBlock, ExecutionResult } from "../../../types/application.ts";
-import { bridges } from "../../../types/bridges/bridges.ts";
-import type { Finality } from "../../../types/bridges/evidence.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import { localErrorOf } from "../../../types/modules/result_codes.ts";
+import { bridges } from "../api.ts";
+import type { Finality } from "../wire/evidence.ts";
 import { OWN_ASSET } from "./cast.ts";
 import type { ChainView } from "./chain_view.ts";
 import { type BridgeEvent, describeEvent, eventsOf } from "./events.ts";

@@ -4,8 +4,8 @@
 import type { WorkloadKeys } from "../../../simulator/modules/declared.ts";
 import { createStream } from "../../../simulator/trace/streams.ts";
 import { type Actor, actorOf, type ModuleGenesis, SECOND_ASSET } from "../../../simulator/workload/genesis.ts";
-import { NO_THAW } from "../../../types/bridges/bridges.ts";
 import { peopleOf } from "../../venue/sim/index.ts";
+import { NO_THAW } from "../api.ts";
 
 export const BRIDGE = "venue";
 export const OWN_ASSET = SECOND_ASSET;

@@ -1,7 +1,6 @@
 /** What an honest node of one cluster would tell a client: final headers with their certificates, epoch boundaries, and the state with its
  *  proofs. Headers come from what honest validators saved, and the state from the auditor's ledger (DM8). */
 
-import { collectRelayProofs, proofsBytesMaxOf } from "../../../crypto/bridges/relay_proofs.ts";
 import type { Ledger } from "../../../ledger/ledger.ts";
 import type { ActiveModule, FrozenModules } from "../../../ledger/modules/interface.ts";
 import type { World } from "../../../simulator/cluster/world.ts";
@@ -10,12 +9,13 @@ import type { FollowerContext } from "../../../simulator/workload/module_model.t
 import type { ExecutableBlock } from "../../../types/application.ts";
 import { type BlockHeader, isClosing } from "../../../types/blocks/block_header.ts";
 import type { BoundaryProof } from "../../../types/blocks/boundary.ts";
-import { type BridgeRecord, bridges } from "../../../types/bridges/bridges.ts";
-import type { Evidence, Finality } from "../../../types/bridges/evidence.ts";
-import { LINKED_HEADERS_MAX } from "../../../types/bridges/terms.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import type { ValidatorSet } from "../../../types/votes/validator_set.ts";
 import type { Certificate } from "../../../types/votes/vote.ts";
+import { type BridgeRecord, bridges } from "../api.ts";
+import { collectRelayProofs, proofsBytesMaxOf } from "../crypto/relay_proofs.ts";
+import type { Evidence, Finality } from "../wire/evidence.ts";
+import { LINKED_HEADERS_MAX } from "../wire/terms.ts";
 import { BRIDGE } from "./cast.ts";
 
 /** The states of so many heights can be proven. */

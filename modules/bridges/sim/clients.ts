@@ -1,16 +1,16 @@
 /** The users of the simulated bridge send transfers and calls both ways. Some of their packets must fail: they are too small, come too
  *  late, pay a stranger, or spend more than they carry. */
 
-import { remoteAccountOf } from "../../../crypto/bridges/packets.ts";
 import type { Stream } from "../../../simulator/trace/streams.ts";
 import type { Actor } from "../../../simulator/workload/genesis.ts";
 import { operation } from "../../../simulator/workload/traffic.ts";
-import { bridges } from "../../../types/bridges/bridges.ts";
-import { encodeCallOperations } from "../../../types/bridges/packet.ts";
-import { CALL_OPERATIONS_MAX } from "../../../types/bridges/terms.ts";
 import { toHex } from "../../../types/bytes.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import { slotsOf } from "../../oracles/sim/slots.ts";
+import { bridges } from "../api.ts";
+import { remoteAccountOf } from "../crypto/packets.ts";
+import { encodeCallOperations } from "../wire/packet.ts";
+import { CALL_OPERATIONS_MAX } from "../wire/terms.ts";
 import { AMOUNT_MAX, BRIDGE, counterpartOf, OWN_ASSET, VOUCHER } from "./cast.ts";
 import { type Draft, type Step, transferOf } from "./intents.ts";
 import { pledgeOrRelease } from "./pledges.ts";

@@ -1,8 +1,8 @@
 /** The events of the bridges module, decoded. */
 
-import { bridges } from "../../../types/bridges/bridges.ts";
 import type { Values } from "../../../types/modules/declaration.ts";
 import type { ModuleEvent } from "../../../types/modules/event.ts";
+import { bridges } from "../api.ts";
 
 type Events = typeof bridges.events;
 

@@ -2,11 +2,11 @@
  *  signature: it is told who lied. */
 
 import type { BlockHeader } from "../../../types/blocks/block_header.ts";
-import { bridges } from "../../../types/bridges/bridges.ts";
-import { type Evidence, evidenceCodec } from "../../../types/bridges/evidence.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import type { Operation } from "../../../types/transactions/transaction.ts";
 import { slotsOf } from "../../oracles/sim/slots.ts";
+import { bridges } from "../api.ts";
+import { type Evidence, evidenceCodec } from "../wire/evidence.ts";
 import { BRIDGE } from "./cast.ts";
 
 export interface Draft {

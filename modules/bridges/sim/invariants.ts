@@ -4,8 +4,8 @@
  *  BR56 A packet is delivered or refunded, never both and never twice.
  *  BR57 A fork costs the bucket at most. */
 
-import { isDelivery, type PacketResult } from "../../../types/bridges/packet.ts";
 import type { AccountId } from "../../../types/ids.ts";
+import { isDelivery, type PacketResult } from "../wire/packet.ts";
 import { counterpartOf, OWN_ASSET, VOUCHER } from "./cast.ts";
 import type { ChainView } from "./chain_view.ts";
 import type { BridgeEvent } from "./events.ts";

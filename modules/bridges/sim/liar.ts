@@ -2,10 +2,10 @@
  *  what it sends is true but old or out of order, and the model decides what that must do. */
 
 import type { Stream } from "../../../simulator/trace/streams.ts";
-import type { BridgeRecord } from "../../../types/bridges/bridges.ts";
-import type { Evidence, Finality, RelayProofs } from "../../../types/bridges/evidence.ts";
-import { decodePacket, encodePacket, PACKET_RESULTS } from "../../../types/bridges/packet.ts";
 import { TimestampMs } from "../../../types/ids.ts";
+import type { BridgeRecord } from "../api.ts";
+import type { Evidence, Finality, RelayProofs } from "../wire/evidence.ts";
+import { decodePacket, encodePacket, PACKET_RESULTS } from "../wire/packet.ts";
 import { headerOf } from "./chain_view.ts";
 import { certify, forgeRelay } from "./forger.ts";
 import { claimOf, relayOf, type Step, showing } from "./intents.ts";

@@ -92,7 +92,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     class: "bridges",
-    file: "crypto/bridges/finality.ts",
+    file: "modules/bridges/crypto/finality.ts",
     name: "tail-block-is-fork",
     rule: "BR8",
     find: "return !isTail(header);",
@@ -132,7 +132,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     class: "bridges",
     test: "modules/bridges/test/forgeries.test.ts",
-    file: "client/bridges/relayer/peer_chain.ts",
+    file: "modules/bridges/client/relayer/peer_chain.ts",
     name: "witness-only-by-height",
     rule: "BR72",
     find: "    yield* OFFSETS.map((offset) => low + offset);\n",
@@ -142,7 +142,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     class: "bridges",
     test: "modules/bridges/test/forgeries.test.ts",
-    file: "client/bridges/relayer/forks.ts",
+    file: "modules/bridges/client/relayer/forks.ts",
     name: "pruned-header-is-clear",
     rule: "BR73",
     find: 'if (own === "pruned") throw',
@@ -172,7 +172,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     class: "bridges",
     test: "modules/bridges/test/forgeries.test.ts",
-    file: "client/bridges/relayer/forks.ts",
+    file: "modules/bridges/client/relayer/forks.ts",
     name: "undecided-for-ever",
     rule: "BR73",
     find: " && this.#timeMs - accepted.timeMs < UNDECIDED_MS_MAX",

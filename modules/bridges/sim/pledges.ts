@@ -3,14 +3,14 @@
 
 import type { Stream } from "../../../simulator/trace/streams.ts";
 import { linked } from "../../../simulator/workload/traffic.ts";
-import { bridges } from "../../../types/bridges/bridges.ts";
-import { lending } from "../../../types/lending/lending.ts";
-import { margin } from "../../../types/margin/margin.ts";
 import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";
 import type { MarketsReader } from "../../../types/markets/markets.ts";
 import type { Operation } from "../../../types/transactions/transaction.ts";
+import { lending } from "../../lending/api.ts";
+import { margin } from "../../margin/api.ts";
 import { UNIT } from "../../margin/sim/traffic.ts";
 import { slotsOf } from "../../oracles/sim/slots.ts";
+import { bridges } from "../api.ts";
 import { BRIDGE, OWN_ASSET, VOUCHER } from "./cast.ts";
 import { activeIn } from "./chain_view.ts";
 import { type Step, transferOf } from "./intents.ts";

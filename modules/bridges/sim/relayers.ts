@@ -5,7 +5,7 @@ import { hashHeader } from "../../../crypto/hashes.ts";
 import type { RelayerPlan } from "../../../simulator/scenario/manifest.ts";
 import type { Stream } from "../../../simulator/trace/streams.ts";
 import type { Actor } from "../../../simulator/workload/genesis.ts";
-import type { Finality } from "../../../types/bridges/evidence.ts";
+import type { Finality } from "../wire/evidence.ts";
 import { BRIDGE } from "./cast.ts";
 import { type ChainView, headerOf } from "./chain_view.ts";
 import { claimOf, relayOf, type Step, showing } from "./intents.ts";

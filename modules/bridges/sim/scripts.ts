@@ -1,11 +1,11 @@
 /** CM6: the guardian confirms a route's limit, and pauses a second bridge, which leads nowhere. Neither changes what the model predicts. */
 
 import { rowsOf, type Script, type ScriptContext, send, waitFor } from "../../../simulator/combined/script.ts";
-import { bridges } from "../../../types/bridges/bridges.ts";
 import { announcementOf } from "../../../types/venue/announcement.ts";
 import { slotsOf } from "../../oracles/sim/slots.ts";
 import { guardianOf } from "../../venue/sim/people.ts";
 import { asVenue } from "../../venue/sim/scripts.ts";
+import { bridges } from "../api.ts";
 import { BRIDGE, OWN_ASSET } from "./cast.ts";
 
 const NOWHERE = "7".repeat(64);

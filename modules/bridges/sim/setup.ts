@@ -1,16 +1,16 @@
 /** The venue opens its end of the bridge, the routes and the clients' accounts, and lists the voucher as collateral where there are
  *  pledges. It sends whatever is still missing, so it also waits for a plan that activates the modules. */
 
-import { remoteAccountOf } from "../../../crypto/bridges/packets.ts";
 import { validatorSetContext } from "../../../crypto/hashes.ts";
 import { type Actor, FEE_ASSET } from "../../../simulator/workload/genesis.ts";
 import { operation } from "../../../simulator/workload/traffic.ts";
-import { bridges } from "../../../types/bridges/bridges.ts";
-import { lending } from "../../../types/lending/lending.ts";
 import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";
 import type { MarketsReader } from "../../../types/markets/markets.ts";
+import { lending } from "../../lending/api.ts";
 import { slotsOf } from "../../oracles/sim/slots.ts";
 import { peopleOf } from "../../venue/sim/index.ts";
+import { bridges } from "../api.ts";
+import { remoteAccountOf } from "../crypto/packets.ts";
 import { AMOUNT_MAX, AMOUNTS_MIN, BRIDGE, OWN_ASSET, REFILL_SECONDS, TOKENS, VOUCHER } from "./cast.ts";
 import { activeIn, type ChainView, headerOf } from "./chain_view.ts";
 import type { Step } from "./intents.ts";

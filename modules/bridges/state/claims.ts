@@ -1,8 +1,8 @@
 /** Claims: money that is set aside for a payee, because it did not fit the bucket or could not be refunded (BR7, BR33). */
 
 import type { ValuesOf } from "../../../ledger/modules/interface.ts";
-import { LISTED_MAX } from "../../../types/bridges/terms.ts";
 import type { bridges } from "../api.ts";
+import { LISTED_MAX } from "../wire/terms.ts";
 import { type BridgesContext, clockOf, type End, entriesOf, type Input, type Outcome, runningEndOf, saveEnd } from "./context.ts";
 import { type Route, routeOf, saveRoute } from "./routes.ts";
 

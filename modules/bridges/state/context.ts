@@ -2,12 +2,11 @@
 
 import type { ModuleContext, TableReader, ValuesOf } from "../../../ledger/modules/interface.ts";
 import type { RemoteAccess } from "../../../ledger/modules/remote.ts";
-import type { BridgeRecord } from "../../../types/bridges/bridges.ts";
-import { bridgeStateOf } from "../../../types/bridges/terms.ts";
 import type { Writable } from "../../../types/writable.ts";
 import type { MarketsService } from "../../markets/state/service.ts";
 import type { VenueService } from "../../venue/state/service.ts";
-import type { bridges } from "../api.ts";
+import type { BridgeRecord, bridges } from "../api.ts";
+import { bridgeStateOf } from "../wire/terms.ts";
 
 export type BridgesContext = ModuleContext<typeof bridges> & {
   readonly markets: MarketsService;

@@ -2,8 +2,8 @@
  *  and counts in a fork, so a forgery with an effect can be proven. */
 
 import type { BlockHeader } from "../../../types/blocks/block_header.ts";
-import { FIRST_HEADER_AGE_MS_MAX, FLOOR_LAG_MS_MAX } from "../../../types/bridges/terms.ts";
 import { ZERO_HASH } from "../../../types/ids.ts";
+import { FIRST_HEADER_AGE_MS_MAX, FLOOR_LAG_MS_MAX } from "../wire/terms.ts";
 import type { End } from "./context.ts";
 
 export interface Floor {

@@ -1,8 +1,8 @@
 /** What the venue and the validators decide: opening a bridge (BR1), pausing it (BR8), and thawing it by a plan (BR34). */
 
-import { PACKET_RESULTS } from "../../../types/bridges/packet.ts";
-import * as terms from "../../../types/bridges/terms.ts";
 import { ZERO_HASH } from "../../../types/ids.ts";
+import { PACKET_RESULTS } from "../wire/packet.ts";
+import * as terms from "../wire/terms.ts";
 import { voidClaims } from "./claims.ts";
 import { type BridgesContext, clockOf, type End, endOf, entriesOf, type Input, type Outcome, runningEndOf, saveEnd } from "./context.ts";
 import { cutResults, hashResults, writeResults } from "./results.ts";

@@ -1,12 +1,12 @@
 /** Runs one packet of the peer: a transfer (BR6, BR7), a call (BR9) or a pledge (BR11). Whatever the packet holds, it gets a result. */
 
-import { encodeCallOperations, type Packet, type PacketResult } from "../../../types/bridges/packet.ts";
-import { CALL_GAS_MAX, HELD_CLAIMS_MAX } from "../../../types/bridges/terms.ts";
 import { type AccountId, ZERO_HASH } from "../../../types/ids.ts";
-import { lending } from "../../../types/lending/lending.ts";
 import { encodePayload } from "../../../types/modules/layout.ts";
 import { encodeLongOperation } from "../../../types/modules/long_operation.ts";
 import { doublingsOf } from "../../../types/modules/rows.ts";
+import { lending } from "../../lending/api.ts";
+import { encodeCallOperations, type Packet, type PacketResult } from "../wire/packet.ts";
+import { CALL_GAS_MAX, HELD_CLAIMS_MAX } from "../wire/terms.ts";
 import { openClaim } from "./claims.ts";
 import { AMOUNT_LIMIT, type BridgesContext, type End, endOf, saveEnd } from "./context.ts";
 import { isCall, payeeOf } from "./outbox.ts";

@@ -1,12 +1,12 @@
 /** Connects the bridges module to the kernel (SPEC.md). */
 
-import { areCertified } from "../../../crypto/bridges/finality.ts";
 import { decoded, implement, type ModuleState, type VerifyHook } from "../../../ledger/modules/interface.ts";
 import type { Issuer } from "../../../ledger/modules/remote.ts";
-import { forkEvidenceCodec } from "../../../types/bridges/evidence.ts";
-import { BRIDGE_ROUTES_MAX, BRIDGES_MAX, OUTBOX_RECORDS } from "../../../types/bridges/terms.ts";
 import { disputeTimeAfter } from "../../../types/modules/dispute_time.ts";
 import { bridges } from "../api.ts";
+import { areCertified } from "../crypto/finality.ts";
+import { forkEvidenceCodec } from "../wire/evidence.ts";
+import { BRIDGE_ROUTES_MAX, BRIDGES_MAX, OUTBOX_RECORDS } from "../wire/terms.ts";
 import { payClaim } from "./claims.ts";
 import { type BridgesContext, entriesOf, isStopped } from "./context.ts";
 import { fundsOf } from "./funds.ts";

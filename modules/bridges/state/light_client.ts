@@ -1,11 +1,11 @@
 /** The light client of the peer: which headers count (BR3), changes of its validator set, and forks (BR8). */
 
-import { type FinalHeader, finalHeaderOf, isFork, isLinked } from "../../../crypto/bridges/finality.ts";
 import { validatorSetContext } from "../../../crypto/hashes.ts";
 import { type BlockHeader, blockHeaderCodec, isClosing } from "../../../types/blocks/block_header.ts";
-import { type Evidence, evidenceCodec, type Finality, forkEvidenceCodec } from "../../../types/bridges/evidence.ts";
-import { HEADER_AHEAD_MS_MAX, REPLACED_SETS_MAX } from "../../../types/bridges/terms.ts";
 import { certificateCodec } from "../../../types/votes/vote.ts";
+import { type FinalHeader, finalHeaderOf, isFork, isLinked } from "../crypto/finality.ts";
+import { type Evidence, evidenceCodec, type Finality, forkEvidenceCodec } from "../wire/evidence.ts";
+import { HEADER_AHEAD_MS_MAX, REPLACED_SETS_MAX } from "../wire/terms.ts";
 import {
   type BridgeError,
   type BridgesContext,

@@ -1,11 +1,11 @@
 /** Our packets: sending them (BR2, BR9, BR11), and settling them by their proven results (BR5, BR6). */
 
-import { nextHeadOf, remoteAccountOf } from "../../../crypto/bridges/packets.ts";
-import { encodePacket, isDelivery, type Packet, type PacketFields, type PacketResult, recordsOf } from "../../../types/bridges/packet.ts";
-import * as terms from "../../../types/bridges/terms.ts";
 import { type AccountId, ZERO_HASH } from "../../../types/ids.ts";
 import { LONG_KINDS } from "../../../types/modules/long_operation.ts";
 import { FEE_ACCOUNT, OPERATION_BYTES } from "../../../types/transactions/transaction.ts";
+import { nextHeadOf, remoteAccountOf } from "../crypto/packets.ts";
+import { encodePacket, isDelivery, type Packet, type PacketFields, type PacketResult, recordsOf } from "../wire/packet.ts";
+import * as terms from "../wire/terms.ts";
 import { openClaim } from "./claims.ts";
 import { AMOUNT_LIMIT, type BridgesContext, type End, type Input, type Outcome, runningEndOf, saveEnd } from "./context.ts";
 import { addToBucket, type Route, routeOf, saveRoute } from "./routes.ts";

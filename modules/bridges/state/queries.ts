@@ -1,9 +1,9 @@
 /** What nodes answer about bridges, routes, packets and claims. */
 
 import type { Handlers } from "../../../ledger/modules/interface.ts";
-import { encodePacket } from "../../../types/bridges/packet.ts";
-import { BRIDGE_ROUTES_MAX, BRIDGES_MAX, bridgeStateOf, LISTED_MAX, stoppedMsOf } from "../../../types/bridges/terms.ts";
 import type { bridges } from "../api.ts";
+import { encodePacket } from "../wire/packet.ts";
+import { BRIDGE_ROUTES_MAX, BRIDGES_MAX, bridgeStateOf, LISTED_MAX, stoppedMsOf } from "../wire/terms.ts";
 import { type BridgesContext, clockOf, entriesOf } from "./context.ts";
 import { refilled } from "./routes.ts";
 

@@ -1,15 +1,15 @@
 /** The operation `relay` (BR4): checks what it shows of the peer's state, settles our packets, and then runs the peer's. */
 
-import { areResultsOf, type ProvenRecord, provenHeadsOf } from "../../../crypto/bridges/relay_proofs.ts";
 import { verifyTableProof } from "../../../crypto/table_proof.ts";
-import type { BridgeRecord } from "../../../types/bridges/bridges.ts";
-import type { RelayProofs } from "../../../types/bridges/evidence.ts";
-import { decodePacket, PACKET_RESULTS, type Packet, type PacketResult } from "../../../types/bridges/packet.ts";
-import { lacks } from "../../../types/bridges/relay_plan.ts";
-import { BLOCK_CALL_GAS_MAX, OUTBOX_RECORDS } from "../../../types/bridges/terms.ts";
 import type { StateRoot } from "../../../types/ids.ts";
 import { FEE_ACCOUNT } from "../../../types/transactions/transaction.ts";
+import type { BridgeRecord } from "../api.ts";
 import { bridges } from "../api.ts";
+import { areResultsOf, type ProvenRecord, provenHeadsOf } from "../crypto/relay_proofs.ts";
+import type { RelayProofs } from "../wire/evidence.ts";
+import { decodePacket, PACKET_RESULTS, type Packet, type PacketResult } from "../wire/packet.ts";
+import { lacks } from "../wire/relay_plan.ts";
+import { BLOCK_CALL_GAS_MAX, OUTBOX_RECORDS } from "../wire/terms.ts";
 import { type BridgeError, type BridgesContext, clockOf, type End, type Input, type Outcome, runningEndOf, saveEnd } from "./context.ts";
 import { floorOf, isTooOldToBeFirst, moveFloor } from "./floor.ts";
 import { receive, runningGasOf, wellFormed } from "./inbox.ts";

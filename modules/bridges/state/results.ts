@@ -1,10 +1,10 @@
 /** The two rings of result bytes (BR4): `results` for the peer's packets, and `outcomes` for ours. */
 
-import { readResults } from "../../../crypto/bridges/relay_proofs.ts";
 import { sha256 } from "../../../crypto/hashes.ts";
-import { pageOf } from "../../../types/bridges/packet.ts";
-import { OUTBOX_RECORDS, PAGE_RESULTS } from "../../../types/bridges/terms.ts";
 import { concatBytes, toHex } from "../../../types/bytes.ts";
+import { readResults } from "../crypto/relay_proofs.ts";
+import { pageOf } from "../wire/packet.ts";
+import { OUTBOX_RECORDS, PAGE_RESULTS } from "../wire/terms.ts";
 import type { End } from "./context.ts";
 
 /** Behind the newest page, so many pages hold at least OUTBOX_RECORDS results. */

@@ -1,10 +1,10 @@
 /** Routes (BR6) and their token buckets (BR7). */
 
-import type { RouteRecord } from "../../../types/bridges/bridges.ts";
-import type { PacketFields } from "../../../types/bridges/packet.ts";
-import { BRIDGE_ROUTES_MAX, RAISE_MS } from "../../../types/bridges/terms.ts";
 import type { Announced } from "../../../types/venue/announcement.ts";
 import type { Writable } from "../../../types/writable.ts";
+import type { RouteRecord } from "../api.ts";
+import type { PacketFields } from "../wire/packet.ts";
+import { BRIDGE_ROUTES_MAX, RAISE_MS } from "../wire/terms.ts";
 import { type BridgesContext, type End, endOf, type Input, type Outcome, saveEnd } from "./context.ts";
 
 /** With its bucket as it is now. A handler changes it in place, and then saves it. */

@@ -3,12 +3,8 @@
 import t from "tap";
 import { admitAsset, openMarket } from "../../../client/market_operations.ts";
 import { linked, openAccount, pend, registerAsset, transfer, voidPending } from "../../../client/operations.ts";
-import { remoteAccountOf } from "../../../crypto/bridges/packets.ts";
 import { plannedModuleOf } from "../../../crypto/table_proof.ts";
 import { implement } from "../../../ledger/modules/interface.ts";
-import { evidenceCodec } from "../../../types/bridges/evidence.ts";
-import { encodeCallOperations } from "../../../types/bridges/packet.ts";
-import { CALL_GAS_MAX } from "../../../types/bridges/terms.ts";
 import { gasSlot } from "../../../types/fees/work.ts";
 import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";
 import { defineModule } from "../../../types/modules/declaration.ts";
@@ -19,6 +15,10 @@ import { slotsOf } from "../../oracles/sim/slots.ts";
 import { state as revisionState } from "../../revision/state/index.ts";
 import { state as shardsState } from "../../shards/state/index.ts";
 import { state as statementsState } from "../../statements/state/index.ts";
+import { remoteAccountOf } from "../crypto/packets.ts";
+import { evidenceCodec } from "../wire/evidence.ts";
+import { encodeCallOperations } from "../wire/packet.ts";
+import { CALL_GAS_MAX } from "../wire/terms.ts";
 import { BRIDGE, COIN, checkBacking, idOf, op, openPair, relay, USD, VOUCHER } from "./world.ts";
 
 const START = 10n ** 18n;

@@ -1,14 +1,14 @@
 /** The relayer and a sender beside nodes that lie or are of the wrong chain. The clients are mocks, whose `read` stands for a proof. */
 
 import t from "tap";
-import { createClaimPayer } from "../../../client/bridges/relayer/claims.ts";
-import { keepForkFees } from "../../../client/bridges/relayer/fee_reserve.ts";
-import { fetchRelay } from "../../../client/bridges/relayer/relays.ts";
-import { createTargetReader } from "../../../client/bridges/relayer/target.ts";
-import { createResults } from "../../../client/bridges/results.ts";
 import { blockHeaderCodec } from "../../../types/blocks/block.ts";
-import { PACKET_RESULTS } from "../../../types/bridges/packet.ts";
 import { certificateCodec } from "../../../types/votes/vote.ts";
+import { createClaimPayer } from "../client/relayer/claims.ts";
+import { keepForkFees } from "../client/relayer/fee_reserve.ts";
+import { fetchRelay } from "../client/relayer/relays.ts";
+import { createTargetReader } from "../client/relayer/target.ts";
+import { createResults } from "../client/results.ts";
+import { PACKET_RESULTS } from "../wire/packet.ts";
 import { openPair } from "./world.ts";
 
 const { signal } = new AbortController();

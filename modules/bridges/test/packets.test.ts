@@ -3,9 +3,9 @@
 import t from "tap";
 import { closeAccount, linked, openAccount, transfer } from "../../../client/operations.ts";
 import { plannedModuleOf } from "../../../crypto/table_proof.ts";
-import { pageOf, resultIn } from "../../../types/bridges/packet.ts";
-import { OUTBOX_RECORDS, RAISE_MS, TRUST_MS, VALID_MS_MAX } from "../../../types/bridges/terms.ts";
 import { bridges } from "../api.ts";
+import { pageOf, resultIn } from "../wire/packet.ts";
+import { OUTBOX_RECORDS, RAISE_MS, TRUST_MS, VALID_MS_MAX } from "../wire/terms.ts";
 import { BRIDGE, Chain, COIN, checkBacking, HOLD_MS, idOf, op, openPair, PARAMETERS, relay, USD, VOUCHER } from "./world.ts";
 
 const START = 10n ** 18n;

@@ -3,26 +3,19 @@
 import fc from "fast-check";
 import t from "tap";
 import { openAccount, transfer } from "../../../client/operations.ts";
-import { remoteAccountOf } from "../../../crypto/bridges/packets.ts";
 import { hashHeader, sha256 } from "../../../crypto/hashes.ts";
 import { plannedModuleOf } from "../../../crypto/table_proof.ts";
 import { urgentClaimsOf } from "../../../test/support/urgent_claims.ts";
-import { evidenceCodec } from "../../../types/bridges/evidence.ts";
-import { encodePacket } from "../../../types/bridges/packet.ts";
-import {
-  EVIDENCE_BYTES_MIN,
-  FIRST_HEADER_AGE_MS_MAX,
-  FLOOR_LAG_MS_MAX,
-  PAUSE_EVERY_MS,
-  PAUSE_MS,
-  TRUST_MS,
-} from "../../../types/bridges/terms.ts";
 import { concatBytes, toHex } from "../../../types/bytes.ts";
 import { ZERO_HASH } from "../../../types/ids.ts";
 import { encodeContent } from "../../../types/sealing/envelope.ts";
 import { revision } from "../../revision/api.ts";
 import { state as revisionState } from "../../revision/state/index.ts";
 import { bridges } from "../api.ts";
+import { remoteAccountOf } from "../crypto/packets.ts";
+import { evidenceCodec } from "../wire/evidence.ts";
+import { encodePacket } from "../wire/packet.ts";
+import { EVIDENCE_BYTES_MIN, FIRST_HEADER_AGE_MS_MAX, FLOOR_LAG_MS_MAX, PAUSE_EVERY_MS, PAUSE_MS, TRUST_MS } from "../wire/terms.ts";
 import { REVISED } from "./watched_end.ts";
 import { BRIDGE, COIN, HOLD_MS, idOf, op, openPair, PARAMETERS, relay, signersOf, USD, VOUCHER } from "./world.ts";
 

@@ -3,12 +3,12 @@
 import t from "tap";
 import { closeAccount, openAccount, transfer } from "../../../client/operations.ts";
 import { plannedModuleOf } from "../../../crypto/table_proof.ts";
-import { encodeCallOperations } from "../../../types/bridges/packet.ts";
-import { leastProgressOf } from "../../../types/bridges/relay_plan.ts";
-import { CALL_GAS_MAX, HELD_CLAIMS_MAX, OPEN_CLAIMS_MAX, RELAY_PACKETS_MAX } from "../../../types/bridges/terms.ts";
 import { activeOf } from "../../margin/sim/world.ts";
 import { revision } from "../../revision/api.ts";
 import { state } from "../../revision/state/index.ts";
+import { encodeCallOperations } from "../wire/packet.ts";
+import { leastProgressOf } from "../wire/relay_plan.ts";
+import { CALL_GAS_MAX, HELD_CLAIMS_MAX, OPEN_CLAIMS_MAX, RELAY_PACKETS_MAX } from "../wire/terms.ts";
 import { BRIDGE, COIN, idOf, op, openPair, relay, USD, VOUCHER } from "./world.ts";
 
 const DOLLAR = 1_000_000n;

@@ -1,8 +1,8 @@
 /** What a relayer plans, and how a node holds its requests. */
 
 import t from "tap";
-import { planRelay, REFRESH_MS } from "../../../types/bridges/relay_plan.ts";
 import { startService } from "../node/service.ts";
+import { planRelay, REFRESH_MS } from "../wire/relay_plan.ts";
 
 const NOW = 1_700_000_000_000;
 const target = {

@@ -6,7 +6,7 @@ import { bridges, createClient, lending, markets, startRelayer, transfer } from 
 import { createBlstSuite } from "../../../crypto/bls_blst.ts";
 import { startTestnet } from "../../../scripts/entries/testnet.ts";
 import { runSealstone } from "../../../test/support/run_sealstone.ts";
-import { NO_THAW } from "../../../types/bridges/bridges.ts";
+import { NO_THAW } from "../api.ts";
 
 t.setTimeout(120_000);
 

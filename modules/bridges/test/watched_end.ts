@@ -1,18 +1,18 @@
 /** The real watcher of a real end, whose peer's chain is a list of signed headers over one true state. The nodes are mocks. */
 
-import { createWatcher } from "../../../client/bridges/relayer/watcher.ts";
 import { ClientError } from "../../../client/modules/errors.ts";
 import { hashHeader } from "../../../crypto/hashes.ts";
 import { blockHeaderCodec } from "../../../types/blocks/block.ts";
 import { boundaryCodec } from "../../../types/blocks/boundary.ts";
-import { evidenceCodec } from "../../../types/bridges/evidence.ts";
-import { encodePacket } from "../../../types/bridges/packet.ts";
 import { gasSlot } from "../../../types/fees/work.ts";
 import { ZERO_HASH } from "../../../types/ids.ts";
 import { statusRoute } from "../../../types/rpc/status.ts";
 import { signedTransactionCodec } from "../../../types/transactions/transaction.ts";
 import { certificateCodec } from "../../../types/votes/vote.ts";
 import { state } from "../../revision/state/index.ts";
+import { createWatcher } from "../client/relayer/watcher.ts";
+import { evidenceCodec } from "../wire/evidence.ts";
+import { encodePacket } from "../wire/packet.ts";
 import { BRIDGE, bls, COIN, idOf, op, openPair, signersOf } from "./world.ts";
 
 export const REVISED = { later: [{ state, parameters: { recordDeposit: 1_000n, recordsMax: 0 } }] };

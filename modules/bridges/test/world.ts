@@ -4,14 +4,9 @@
 import { strict as assert } from "node:assert";
 import { openAccount } from "../../../client/operations.ts";
 import { createBlstSuite } from "../../../crypto/bls_blst.ts";
-import { nextHeadOf } from "../../../crypto/bridges/packets.ts";
-import { collectRelayProofs, proofsBytesMaxOf } from "../../../crypto/bridges/relay_proofs.ts";
 import { verifyEd25519 } from "../../../crypto/ed25519_noble.ts";
 import { hashHeader, sha256, validatorSetContext } from "../../../crypto/hashes.ts";
 import { PLAIN_BLOCK } from "../../../types/blocks/block_header.ts";
-import { NO_THAW } from "../../../types/bridges/bridges.ts";
-import { evidenceCodec } from "../../../types/bridges/evidence.ts";
-import { VALID_MS_DEFAULT } from "../../../types/bridges/terms.ts";
 import { asciiBytes } from "../../../types/bytes.ts";
 import { ZERO_HASH } from "../../../types/ids.ts";
 import { encodePayload } from "../../../types/modules/layout.ts";
@@ -21,8 +16,12 @@ import { Signers } from "../../../types/votes/validator_set.ts";
 import { LendingWorld } from "../../lending/sim/world.ts";
 import { activeOf, COIN, idOf, TRADERS, USD } from "../../margin/sim/world.ts";
 import { postedOf } from "../../settlement/sim/follower.ts";
-import { bridges } from "../api.ts";
+import { bridges, NO_THAW } from "../api.ts";
+import { nextHeadOf } from "../crypto/packets.ts";
+import { collectRelayProofs, proofsBytesMaxOf } from "../crypto/relay_proofs.ts";
 import { state } from "../state/index.ts";
+import { evidenceCodec } from "../wire/evidence.ts";
+import { VALID_MS_DEFAULT } from "../wire/terms.ts";
 
 export { COIN, idOf, USD };
 export const BRIDGE = "venue";

@@ -1,10 +1,10 @@
 /** CH14: a provider and a tower keep enough of the fee asset to answer in all their channels, at the highest prices. */
 
-import type { ChannelChain, ChannelPorts } from "../../../client/channels/ports.ts";
-import { recordsOf } from "../../../client/channels/records.ts";
 import type { Client } from "../../../client/modules/client.ts";
 import { readFees } from "../../../client/modules/fee_reserve.ts";
 import { channels } from "../api.ts";
+import type { ChannelChain, ChannelPorts } from "../client/ports.ts";
+import { recordsOf } from "../client/records.ts";
 
 /** For each channel. */
 const MOVES = 20;

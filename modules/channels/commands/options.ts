@@ -2,12 +2,12 @@
 
 import { existsSync } from "node:fs";
 import type { Command } from "commander";
-import { CHANNEL_ADVICE } from "../../../client/channels/errors.ts";
 import { type AmountView, ClientError } from "../../../client/index.ts";
 import { printable, sent, type TrustChoice, withTrustOptions } from "../../../node/cli/client.ts";
 import { fromOption, type SignerChoice } from "../../../node/cli/testnet_account.ts";
 import { CommandFailure, type FailureCode, messageOf, usageFailure } from "../../../node/command/failure.ts";
 import type { JsonChoice } from "../../../node/command/result.ts";
+import { CHANNEL_ADVICE } from "../client/errors.ts";
 import { type FileChannelStore, openChannelStore } from "../node/file_store.ts";
 
 export type Choice = TrustChoice & JsonChoice & SignerChoice & { readonly store: string };

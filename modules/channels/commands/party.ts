@@ -3,10 +3,7 @@
 import { existsSync } from "node:fs";
 import process from "node:process";
 import { type Command, Option } from "commander";
-import { chainOf } from "../../../client/channels/adapters.ts";
-import { recordsOf } from "../../../client/channels/records.ts";
 import { type Channel, type ChannelUpdate, type ChannelView, channels } from "../../../client/index.ts";
-import { parseAmount } from "../../../client/settlement/amounts.ts";
 import { clientOf, printable } from "../../../node/cli/client.ts";
 import { warn } from "../../../node/cli/outcome.ts";
 import { readSigner, resolveAccount } from "../../../node/cli/testnet_account.ts";
@@ -14,7 +11,10 @@ import { durationOf, formatDuration } from "../../../node/command/duration.ts";
 import { usageFailure } from "../../../node/command/failure.ts";
 import { integerOf } from "../../../node/command/options.ts";
 import { formatTable, printResult } from "../../../node/command/result.ts";
-import { PERIOD_MS_MAX } from "../../../types/channels/channels.ts";
+import { parseAmount } from "../../settlement/client/amounts.ts";
+import { PERIOD_MS_MAX } from "../api.ts";
+import { chainOf } from "../client/adapters.ts";
+import { recordsOf } from "../client/records.ts";
 import { amountsText, type Choice, explained, repeated, usingStore, withSigner, withStore } from "./options.ts";
 import { nativeSuite } from "./services.ts";
 

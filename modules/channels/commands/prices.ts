@@ -1,9 +1,9 @@
 /** Turns a provider's bid and ask into the other amount of a quote. */
 
-import type { QuoteQuestion } from "../../../client/channels/provider.ts";
 import { asInput } from "../../../client/modules/assets.ts";
 import { inputError } from "../../../client/modules/errors.ts";
 import { parseUnits } from "../../../types/assets/units.ts";
+import type { QuoteQuestion } from "../client/provider.ts";
 
 /** Decimals of the second asset for one of the first. The provider buys at `bid` and sells at `ask`. One that is left out is not quoted. */
 export interface ChannelPrices {

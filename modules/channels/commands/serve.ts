@@ -2,9 +2,6 @@
 
 import process from "node:process";
 import type { Command } from "commander";
-import type { ProviderEvent } from "../../../client/channels/provider.ts";
-import { CHANNELS_MAX_DEFAULT } from "../../../client/channels/served.ts";
-import type { TowerEvent } from "../../../client/channels/tower.ts";
 import type { Asset, ChannelStore } from "../../../client/index.ts";
 import { describeUnits } from "../../../client/modules/assets.ts";
 import { clientOf, printable } from "../../../node/cli/client.ts";
@@ -13,6 +10,9 @@ import { readSigner, resolveAccount } from "../../../node/cli/testnet_account.ts
 import { CommandFailure, messageOf, systemCodeOf, usageFailure } from "../../../node/command/failure.ts";
 import { integerOf } from "../../../node/command/options.ts";
 import { disableDebuggerSignal } from "../../../node/command/signals.ts";
+import type { ProviderEvent } from "../client/provider.ts";
+import { CHANNELS_MAX_DEFAULT } from "../client/served.ts";
+import type { TowerEvent } from "../client/tower.ts";
 import { type Choice, repeated, usingStore, withStore } from "./options.ts";
 import { type ChannelPrices, parsePrices } from "./prices.ts";
 import { type RunningService, type ServiceSettings, startProvider, startTower } from "./services.ts";

@@ -1,20 +1,20 @@
 /** A provider and a watchtower as running services: the protocol behind a listener, with its rounds on a timer. */
 
-import { chainOf, READ, systemClock } from "../../../client/channels/adapters.ts";
-import { towerUrlsOf } from "../../../client/channels/opening.ts";
-import type { ChannelPorts, ChannelStore, ChannelSuite } from "../../../client/channels/ports.ts";
-import { createProvider, type ProviderEvent, type QuoteQuestion } from "../../../client/channels/provider.ts";
-import { CHANNELS_MAX_DEFAULT, type ChannelService } from "../../../client/channels/served.ts";
-import { createSocketLink } from "../../../client/channels/socket_link.ts";
-import { createTower, type TowerEvent } from "../../../client/channels/tower.ts";
-import { parseAmounts } from "../../../client/channels/views.ts";
 import type { Client } from "../../../client/modules/client.ts";
 import { checkKeys, inputError, orThrow } from "../../../client/modules/errors.ts";
 import { idOf } from "../../../client/modules/session.ts";
-import type { AmountInput } from "../../../client/settlement/amounts.ts";
 import { createEd25519Signer, ed25519PublicKeyOf, verifyEd25519 } from "../../../crypto/ed25519_sodium.ts";
 import { useNativeBytes } from "../../../node/machine/native_bytes.ts";
+import type { AmountInput } from "../../settlement/client/amounts.ts";
 import { channels } from "../api.ts";
+import { chainOf, READ, systemClock } from "../client/adapters.ts";
+import { towerUrlsOf } from "../client/opening.ts";
+import type { ChannelPorts, ChannelStore, ChannelSuite } from "../client/ports.ts";
+import { createProvider, type ProviderEvent, type QuoteQuestion } from "../client/provider.ts";
+import { CHANNELS_MAX_DEFAULT, type ChannelService } from "../client/served.ts";
+import { createSocketLink } from "../client/socket_link.ts";
+import { createTower, type TowerEvent } from "../client/tower.ts";
+import { parseAmounts } from "../client/views.ts";
 import { listen } from "../node/listener.ts";
 import { hasTowerFees, keepingFees } from "./fee_reserve.ts";
 import { type ChannelPrices, otherAmountOf } from "./prices.ts";

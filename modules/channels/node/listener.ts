@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { type WebSocket, WebSocketServer } from "ws";
-import { MESSAGE_BYTES_MAX } from "../../../types/channels/messages.ts";
+import { MESSAGE_BYTES_MAX } from "../wire/messages.ts";
 
 export interface ListenerOptions {
   readonly host: string;

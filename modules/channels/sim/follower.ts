@@ -2,8 +2,8 @@
 
 import type { Ledger } from "../../../ledger/ledger.ts";
 import type { Follower } from "../../../simulator/workload/module_model.ts";
-import type { ChannelRecord } from "../../../types/channels/channels.ts";
 import { postedOf } from "../../settlement/sim/follower.ts";
+import type { ChannelRecord } from "../api.ts";
 import { channels } from "../api.ts";
 
 const PHASES = ["offered", "open", "closing", "settled"];

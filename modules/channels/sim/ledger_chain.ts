@@ -1,11 +1,11 @@
 /** The chain of a channel's parties on the real ledger in this process, for tests and benchmarks. Each move is a block of its own. */
 
-import type { ChannelChain, ChannelMove } from "../../../client/channels/ports.ts";
 import { openAccount, registerAsset, transfer } from "../../../client/operations.ts";
 import { type ChainRoutines, type ModuleChain, openModuleChain } from "../../../ledger/modules/test_chain.ts";
-import type { ChannelRecord } from "../../../types/channels/channels.ts";
 import { slotsOf } from "../../oracles/sim/slots.ts";
+import type { ChannelRecord } from "../api.ts";
 import { channels } from "../api.ts";
+import type { ChannelChain, ChannelMove } from "../client/ports.ts";
 import { state } from "../state/index.ts";
 
 export const TERMS = { asset0: 2, asset1: 3, periodMs: 10_000 } as const;

@@ -3,7 +3,7 @@
 import { Buffer } from "node:buffer";
 import { createHash } from "node:crypto";
 import { decoded, implement, type ModuleContext } from "../../../ledger/modules/interface.ts";
-import type { ChannelInput, ChannelRecord } from "../../../types/channels/channels.ts";
+import type { ChannelInput, ChannelRecord } from "../api.ts";
 import { channels } from "../api.ts";
 
 type Context = ModuleContext<typeof channels>;

@@ -6,7 +6,11 @@ const CLOSING = { class: "channels", rule: "CH5", file: "modules/channels/state/
 const PAYOUT = { ...CLOSING, rule: "CH6", file: "modules/channels/state/payout.ts" } as const;
 const KILLS = { class: "channels", rule: "CH3", test: "modules/channels/test/kills.test.ts" } as const;
 const PROTOCOL = { ...KILLS, test: "modules/channels/test/protocol.test.ts" } as const;
-const [CLIENT, PROVIDER, TOWER] = ["client/channels/client_side.ts", "client/channels/provider.ts", "client/channels/tower.ts"];
+const [CLIENT, PROVIDER, TOWER] = [
+  "modules/channels/client/client_side.ts",
+  "modules/channels/client/provider.ts",
+  "modules/channels/client/tower.ts",
+];
 
 export const MUTANTS: readonly Mutant[] = [
   {
@@ -148,7 +152,7 @@ export const MUTANTS: readonly Mutant[] = [
     ...PROTOCOL,
     name: "requests-put-off-answer",
     rule: "CH9",
-    file: "client/channels/served.ts",
+    file: "modules/channels/client/served.ts",
     find: ".filter(isDue)",
     replace: ".filter(({ view }) => view.isDue)",
     what: "A client that keeps asking keeps its provider from overruling an old state.",

@@ -1,7 +1,6 @@
 /** Parties on a simulated chain, also on real processes. They open one channel after another. Each then gets old, new, expired and forged
  *  states from both parties and a tower, in any order, until it is paid out. */
 
-import { encodeNet, type StateContent, stateHashOf, stateSigningBytes, ZEROS } from "../../../crypto/channel_state.ts";
 import type { WorkloadKeys } from "../../../simulator/modules/declared.ts";
 import { createStream, type Stream } from "../../../simulator/trace/streams.ts";
 import { type Actor, actorOf, FEE_ASSET, feeOf, SECOND_ASSET } from "../../../simulator/workload/genesis.ts";
@@ -13,6 +12,7 @@ import type { Operation } from "../../../types/transactions/transaction.ts";
 import { namesModule } from "../../oracles/sim/reporters.ts";
 import { slotsOf } from "../../oracles/sim/slots.ts";
 import { channels } from "../api.ts";
+import { encodeNet, type StateContent, stateHashOf, stateSigningBytes, ZEROS } from "../crypto/channel_state.ts";
 
 export const PARAMETERS = { deposit: 100n, periodMsMin: 300 };
 

@@ -1,9 +1,9 @@
 /** CH5: the challenge period, and the states that are sent within it. */
 
-import { isSignedBy, type SignedFields, stateHashOf, stateSigningBytes, takesFirmState, ZEROS } from "../../../crypto/channel_state.ts";
 import type { Urgency } from "../../../ledger/modules/interface.ts";
-import type { ChannelInput, ChannelRecord } from "../../../types/channels/channels.ts";
 import { disputeTimeOf } from "../../../types/modules/dispute_time.ts";
+import type { ChannelInput, ChannelRecord } from "../api.ts";
+import { isSignedBy, type SignedFields, stateHashOf, stateSigningBytes, takesFirmState, ZEROS } from "../crypto/channel_state.ts";
 import { type Context, isParty, totalsOf } from "./context.ts";
 import { settleAt } from "./payout.ts";
 

@@ -1,8 +1,7 @@
 /** What the handlers of channels share. */
 
 import type { ModuleContext } from "../../../ledger/modules/interface.ts";
-import type { ChannelRecord } from "../../../types/channels/channels.ts";
-import type { channels } from "../api.ts";
+import type { ChannelRecord, channels } from "../api.ts";
 
 export type Context = ModuleContext<typeof channels>;
 

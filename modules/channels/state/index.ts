@@ -1,9 +1,8 @@
 /** The handlers of channels. */
 
 import { decoded, decodedUrgency, implement } from "../../../ledger/modules/interface.ts";
-import { type ChannelRecord, PAGE_CHANNELS_MAX } from "../../../types/channels/channels.ts";
 import { advanceDisputeTime, disputeTimeOf } from "../../../types/modules/dispute_time.ts";
-import { channels } from "../api.ts";
+import { type ChannelRecord, channels, PAGE_CHANNELS_MAX } from "../api.ts";
 import { challenge, close, findFirm, findQuote, isPeriodRunning, urgencyOf } from "./closing.ts";
 import { totalsOf } from "./context.ts";
 import { fundsOf } from "./funds.ts";

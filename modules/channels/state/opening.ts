@@ -1,7 +1,7 @@
 /** CH1: opening, joining and deposits. */
 
-import { stateHashOf, ZEROS } from "../../../crypto/channel_state.ts";
-import { type ChannelInput, type ChannelRecord, PERIOD_MS_MAX } from "../../../types/channels/channels.ts";
+import { type ChannelInput, type ChannelRecord, PERIOD_MS_MAX } from "../api.ts";
+import { stateHashOf, ZEROS } from "../crypto/channel_state.ts";
 import { type Context, isParty, totalsOf } from "./context.ts";
 
 export function open(context: Context, { amount0, amount1, ...terms }: ChannelInput<"channelOpen">) {

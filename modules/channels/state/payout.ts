@@ -1,9 +1,9 @@
 /** CH6: settling a channel at its winning state, and paying the parties. */
 
-import { decodeNet, sharesAfter, stateHashOf } from "../../../crypto/channel_state.ts";
-import type { ChannelInput, ChannelRecord } from "../../../types/channels/channels.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import { disputeTimeOf } from "../../../types/modules/dispute_time.ts";
+import type { ChannelInput, ChannelRecord } from "../api.ts";
+import { decodeNet, sharesAfter, stateHashOf } from "../crypto/channel_state.ts";
 import type { Context } from "./context.ts";
 
 export function settle(context: Context, { channel, net, salt }: ChannelInput<"channelSettle">) {

@@ -2,8 +2,8 @@
  *  cheats with what it has seen on the wire. */
 
 import t from "tap";
-import { expectClientError } from "../../../client/channels/errors.ts";
-import { decodeNet } from "../../../crypto/channel_state.ts";
+import { expectClientError } from "../client/errors.ts";
+import { decodeNet } from "../crypto/channel_state.ts";
 import { move, TERMS } from "../sim/ledger_chain.ts";
 import { survive, World } from "./world.ts";
 

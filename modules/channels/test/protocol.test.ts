@@ -1,11 +1,11 @@
 /** What each side of a channel does when the other one cheats, is silent, or is cut off from the chain. */
 
 import t from "tap";
-import { chainOf } from "../../../client/channels/adapters.ts";
-import { ClientSide } from "../../../client/channels/client_side.ts";
-import { encodeNet, stateHashOf, ZEROS } from "../../../crypto/channel_state.ts";
 import { toHex } from "../../../types/bytes.ts";
+import { chainOf } from "../client/adapters.ts";
+import { ClientSide } from "../client/client_side.ts";
 import { otherAmountOf } from "../commands/prices.ts";
+import { encodeNet, stateHashOf, ZEROS } from "../crypto/channel_state.ts";
 import { move, TERMS } from "../sim/ledger_chain.ts";
 import { World } from "./world.ts";
 

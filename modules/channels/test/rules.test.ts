@@ -1,23 +1,23 @@
 /** The chain's rules of channels, on the real ledger. */
 
 import t from "tap";
-import { advance } from "../../../client/channels/dispute.ts";
-import { createTower } from "../../../client/channels/tower.ts";
 import { closeAccount, openAccount } from "../../../client/operations.ts";
-import { decodeNet, encodeNet, stateHashOf, stateSigningBytes, ZEROS } from "../../../crypto/channel_state.ts";
 import { openModuleChain } from "../../../ledger/modules/test_chain.ts";
 import { NATIVE_ROUTINES } from "../../../test/support/native_routines.ts";
 import { urgentClaimsOf } from "../../../test/support/urgent_claims.ts";
 import { toHex } from "../../../types/bytes.ts";
-import { towerRequest } from "../../../types/channels/messages.ts";
 import { slotsOf } from "../../oracles/sim/slots.ts";
 import { state as revisionState } from "../../revision/state/index.ts";
 import { postedOf } from "../../settlement/sim/follower.ts";
 import { channels } from "../api.ts";
+import { advance } from "../client/dispute.ts";
+import { createTower } from "../client/tower.ts";
 import { hasTowerFees, keepingFees } from "../commands/fee_reserve.ts";
 import { nativeSuite as suite } from "../commands/services.ts";
+import { decodeNet, encodeNet, stateHashOf, stateSigningBytes, ZEROS } from "../crypto/channel_state.ts";
 import { chainAs, FUNDS, openLedger, RECORD_DEPOSIT, recordOf, TERMS } from "../sim/ledger_chain.ts";
 import { state } from "../state/index.ts";
+import { towerRequest } from "../wire/messages.ts";
 
 const SEEDS = [1, 2].map((byte) => new Uint8Array(32).fill(byte));
 const [clientKey, providerKey] = SEEDS.map((seed) => toHex(suite.publicKeyOf(seed)));

@@ -7,7 +7,6 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { build } from "esbuild";
 import t from "tap";
-import { createSocketLink } from "../../../client/channels/socket_link.ts";
 import { channels, createClient, testnetAccount } from "../../../client/index.ts";
 import { createBlstSuite } from "../../../crypto/bls_blst.ts";
 import { OWN_RUNTIME, PROJECT_ROOT } from "../../../node/command/paths.ts";
@@ -19,6 +18,7 @@ import { checkLayout } from "../../../test/client/dashboard/layout.ts";
 import { runSealstone } from "../../../test/support/run_sealstone.ts";
 import { DESK, WAIT_MS_MAX, watchErrors } from "../../../test/testnet/dashboard_journeys.ts";
 import { executable, hasNoBrowser } from "../../../test/testnet/example_page.ts";
+import { createSocketLink } from "../client/socket_link.ts";
 import { listen } from "../node/listener.ts";
 
 t.setTimeout(360_000);

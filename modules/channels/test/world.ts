@@ -1,15 +1,15 @@
 /** A client, a provider and a tower on the real ledger, with a clock that only sleeping moves, and stores that can kill their process. */
 
 import { setImmediate as turn } from "node:timers/promises";
-import { ClientSide } from "../../../client/channels/client_side.ts";
-import { createProvider } from "../../../client/channels/provider.ts";
-import { recordsOf } from "../../../client/channels/records.ts";
-import { createTower } from "../../../client/channels/tower.ts";
-import { stateHashOf, stateSigningBytes } from "../../../crypto/channel_state.ts";
 import { NATIVE_ROUTINES } from "../../../test/support/native_routines.ts";
 import { fromHex, toHex } from "../../../types/bytes.ts";
 import { postedOf } from "../../settlement/sim/follower.ts";
+import { ClientSide } from "../client/client_side.ts";
+import { createProvider } from "../client/provider.ts";
+import { recordsOf } from "../client/records.ts";
+import { createTower } from "../client/tower.ts";
 import { nativeSuite as suite } from "../commands/services.ts";
+import { stateHashOf, stateSigningBytes } from "../crypto/channel_state.ts";
 import { chainAs, FUNDS, move, openLedger, recordOf, TERMS } from "../sim/ledger_chain.ts";
 
 export class Killed extends Error {}

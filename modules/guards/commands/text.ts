@@ -1,7 +1,7 @@
 /** What `sealstone guard` prints for people. */
 
-import type { GuardStatus, GuardsOverview, PauseView, ProtectionView, TermsView } from "../../../client/guards/views.ts";
 import { printable } from "../../../node/cli/client.ts";
+import type { GuardStatus, GuardsOverview, PauseView, ProtectionView, TermsView } from "../client/views.ts";
 
 const CAUSES: Readonly<Record<PauseView["why"], string>> = {
   loss: "for",

@@ -5,10 +5,10 @@ import { formatDuration } from "../../../node/command/duration.ts";
 import * as field from "../../../node/venue_file/fields.ts";
 import { at, refuse } from "../../../node/venue_file/mistakes.ts";
 import { defineSection } from "../../../node/venue_file/venue.ts";
-import { DEFAULT_GUARD_PARAMETERS as DEFAULTS, MEASURE_SECONDS_MAX } from "../../../types/guards/limits.ts";
 import { SEALING_SUITES } from "../../../types/sealing/sealing.ts";
 import { wholeUnitsOf } from "../../markets/commands/venue_section.ts";
 import { guards } from "../api.ts";
+import { DEFAULT_GUARD_PARAMETERS as DEFAULTS, MEASURE_SECONDS_MAX } from "../wire/limits.ts";
 
 const seconds = field.duration("s", 1, MEASURE_SECONDS_MAX);
 

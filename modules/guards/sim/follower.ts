@@ -5,15 +5,15 @@
 import type { Ledger } from "../../../ledger/ledger.ts";
 import type { Follower, FollowerContext } from "../../../simulator/workload/module_model.ts";
 import type { ExecutableBlock, ExecutionResult } from "../../../types/application.ts";
-import { bridges } from "../../../types/bridges/bridges.ts";
 import { toHex } from "../../../types/bytes.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import { decodeMarketEvents } from "../../../types/markets/market_event.ts";
 import { SENT_ORDER_ID_FIRST } from "../../../types/markets/markets.ts";
-import { programs } from "../../../types/programs/programs.ts";
+import { bridges } from "../../bridges/api.ts";
 import { findFailure, Holdings } from "../../margin/sim/invariants.ts";
 import { marginOf, show } from "../../margin/sim/tables.ts";
 import { marketsOf } from "../../markets/state/index.ts";
+import { programs } from "../../programs/api.ts";
 import { guards } from "../api.ts";
 import { guardEventsOf } from "./events.ts";
 import { model } from "./model.ts";

@@ -2,12 +2,12 @@
  *  pauses, so its ledger has other roots. */
 
 import type { ModuleContext, ValuesOf } from "../../../ledger/modules/interface.ts";
-import { decodeDailyLimits, encodeDailyLimits } from "../../../types/guards/limits.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import type { SubaccountId } from "../../../types/markets/markets.ts";
 import { endTrigger, type MarginService, withdraw } from "../../margin/state/service.ts";
 import type { MarketsService } from "../../markets/state/service.ts";
 import type { guards } from "../api.ts";
+import { decodeDailyLimits, encodeDailyLimits } from "../wire/limits.ts";
 
 export type Context = ModuleContext<typeof guards> & { readonly markets: MarketsService; readonly margin: MarginService };
 export type Input<K extends keyof typeof guards.operations> = ValuesOf<(typeof guards.operations)[K]>;

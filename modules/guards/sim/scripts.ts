@@ -2,10 +2,10 @@
 
 import { type Script, type ScriptContext, send } from "../../../simulator/combined/script.ts";
 import { SECOND_ASSET } from "../../../simulator/workload/genesis.ts";
-import { encodeDailyLimits } from "../../../types/guards/limits.ts";
 import { opening } from "../../margin/sim/traffic.ts";
 import { slotsOf } from "../../oracles/sim/slots.ts";
 import { guards } from "../api.ts";
+import { encodeDailyLimits } from "../wire/limits.ts";
 
 const asset = SECOND_ASSET;
 

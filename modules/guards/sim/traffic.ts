@@ -7,7 +7,6 @@ import { type Actor, actorOf, type ModuleGenesis, SECOND_ASSET } from "../../../
 import type { ModuleTraffic, TrafficContext } from "../../../simulator/workload/module_traffic.ts";
 import type { Outcome } from "../../../simulator/workload/simulated_client.ts";
 import { compose } from "../../../simulator/workload/traffic.ts";
-import { encodeDailyLimits } from "../../../types/guards/limits.ts";
 import { type AccountId, Height } from "../../../types/ids.ts";
 import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";
 import type { Operation } from "../../../types/transactions/transaction.ts";
@@ -15,6 +14,7 @@ import { margin } from "../../margin/api.ts";
 import { namesModule } from "../../oracles/sim/reporters.ts";
 import { slotsOf } from "../../oracles/sim/slots.ts";
 import { guards } from "../api.ts";
+import { encodeDailyLimits } from "../wire/limits.ts";
 
 /** As in margin's traffic, whose lots are worth about 100 units. */
 const UNIT = 100;

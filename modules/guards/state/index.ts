@@ -2,8 +2,8 @@
 
 import { decoded, decodedUrgency, type Handlers, implement } from "../../../ledger/modules/interface.ts";
 import type { Pins } from "../../../ledger/modules/kernel_access.ts";
-import { MEASURE_SECONDS_MAX } from "../../../types/guards/limits.ts";
 import { guards } from "../api.ts";
+import { MEASURE_SECONDS_MAX } from "../wire/limits.ts";
 import type { Given, GuardsContext } from "./context.ts";
 import { KeyPins } from "./key_pins.ts";
 import { GuardsListener } from "./listener.ts";

@@ -1,9 +1,9 @@
 /** X56, X124, X125: wash trading and front-running, in constant time for each fill. */
 
-import { DAY_MS } from "../../../types/guards/limits.ts";
 import { EVENT_TAKERS } from "../../../types/markets/market_event.ts";
 import type { PendingFill } from "../../markets/state/service.ts";
 import { ORDER_FLAGS } from "../../markets/state/service.ts";
+import { DAY_MS } from "../wire/limits.ts";
 import { addToTotal, type GuardsContext, idAt, type Step } from "./context.ts";
 import { bounded } from "./numbers.ts";
 import type { Tally } from "./tally.ts";

@@ -1,9 +1,9 @@
 /** X69, X126: an owner's daily limits, second key and safe account. A change that is due holds without a write, so no block has to look
  *  for it. */
 
-import { DAY_MS, type DailyLimit, decodeDailyLimits, encodeDailyLimits } from "../../../types/guards/limits.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import { withdraw } from "../../margin/state/service.ts";
+import { DAY_MS, type DailyLimit, decodeDailyLimits, encodeDailyLimits } from "../wire/limits.ts";
 import { addToTotal, type GuardsContext, type Input, idAt, NOBODY, type Outcome, ROWS_MAX, type Row } from "./context.ts";
 
 type Protection = Row<"protections">;

@@ -1,9 +1,9 @@
 /** What a node can say about pauses, counts and protections. Nothing here writes. */
 
 import type { Handlers } from "../../../ledger/modules/interface.ts";
-import { LISTED_MAX } from "../../../types/guards/limits.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import type { guards } from "../api.ts";
+import { LISTED_MAX } from "../wire/limits.ts";
 import { type GuardsContext, idAt, type Row, totalsOf } from "./context.ts";
 import { NO_LIMITS } from "./pauses.ts";
 import { allowancesOf, protectionOf } from "./protection.ts";

@@ -2,9 +2,9 @@
  *  its end. */
 
 import { readInteger, writeInteger } from "../../../ledger/bank/amounts.ts";
-import { DAY_MS } from "../../../types/guards/limits.ts";
 import { equityOf } from "../../margin/state/service.ts";
 import { guards } from "../api.ts";
+import { DAY_MS } from "../wire/limits.ts";
 import { type GuardsContext, ROWS_MAX, type Step } from "./context.ts";
 import { Counts } from "./counts.ts";
 import { bounded, drained, leftMsOf, wordsAt } from "./numbers.ts";

@@ -1,10 +1,10 @@
 /** Thieves that try to take more than the loss limit, and strangers that try to get a trader paused. */
 
 import t from "tap";
-import { DEFAULT_GUARD_PARAMETERS } from "../../../types/guards/limits.ts";
 import { BTC, DOLLAR, SPOT } from "../../margin/test/margin_world.ts";
 import { OptionsWorld } from "../../options/test/options_world.ts";
 import { state } from "../state/index.ts";
+import { DEFAULT_GUARD_PARAMETERS } from "../wire/limits.ts";
 import { about } from "./guards_world.ts";
 import { filled, gone, makes, perps, spot, spots, takes } from "./traders.ts";
 

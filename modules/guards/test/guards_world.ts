@@ -1,7 +1,6 @@
 /** Margin's world with the guards. */
 
 import type { ModuleState, ValuesOf } from "../../../ledger/modules/interface.ts";
-import { DEFAULT_GUARD_PARAMETERS, encodeDailyLimits } from "../../../types/guards/limits.ts";
 import type { Values } from "../../../types/modules/declaration.ts";
 import type { InferShape } from "../../../types/schema/index.ts";
 import {
@@ -18,6 +17,7 @@ import {
 import { guards } from "../api.ts";
 import { guardEventsOf } from "../sim/events.ts";
 import { state } from "../state/index.ts";
+import { DEFAULT_GUARD_PARAMETERS, encodeDailyLimits } from "../wire/limits.ts";
 
 type Operations = typeof guards.operations;
 type Queries = typeof guards.queries;

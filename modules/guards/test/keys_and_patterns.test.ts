@@ -2,12 +2,12 @@
 
 import t from "tap";
 import { urgentClaimsOf } from "../../../test/support/urgent_claims.ts";
-import { DAY_MS, encodeDailyLimits } from "../../../types/guards/limits.ts";
 import { balanceOf } from "../../margin/sim/invariants.ts";
 import { BTC, COIN, DOLLAR, idOf, op, order, SPOT, slotsOf, USD } from "../../margin/test/margin_world.ts";
 import { options } from "../../options/api.ts";
 import { state as optionsState } from "../../options/state/index.ts";
 import { state as revisionState } from "../../revision/state/index.ts";
+import { DAY_MS, encodeDailyLimits } from "../wire/limits.ts";
 import { about, eventsOf, GuardsWorld, protecting } from "./guards_world.ts";
 
 const NOBODY = "0".repeat(64);

@@ -3,10 +3,10 @@
 
 import t from "tap";
 import { createStream } from "../../../simulator/trace/streams.ts";
-import { encodeDailyLimits } from "../../../types/guards/limits.ts";
 import { BTC, COIN, DOLLAR, ETH, idOf, op, order, SPOT, TRADERS, USD } from "../../margin/test/margin_world.ts";
 import { createFollower } from "../sim/follower.ts";
 import { model } from "../sim/model.ts";
+import { encodeDailyLimits } from "../wire/limits.ts";
 import { about, eventsOf, GuardsWorld, protecting } from "./guards_world.ts";
 
 const NOBODY = "0".repeat(64);

@@ -4,7 +4,6 @@
 import t from "tap";
 import { linked } from "../../../client/operations.ts";
 import { createStream } from "../../../simulator/trace/streams.ts";
-import { DEFAULT_GUARD_PARAMETERS } from "../../../types/guards/limits.ts";
 import { Books } from "../../lending/sim/books.ts";
 import { findViolation } from "../../lending/sim/invariants.ts";
 import { op as lendingOp, PARAMETERS, post, release, supply, withdraw } from "../../lending/sim/world.ts";
@@ -13,6 +12,7 @@ import { findFailure } from "../../margin/sim/invariants.ts";
 import { activeOf, BTC, COIN, DOLLAR, ETH, idOf, op, order, SPOT, USD } from "../../margin/sim/world.ts";
 import { OptionsWorld, optionsOp } from "../../options/test/options_world.ts";
 import { state as guards } from "../state/index.ts";
+import { DEFAULT_GUARD_PARAMETERS } from "../wire/limits.ts";
 import { about, protecting } from "./guards_world.ts";
 
 const TRADERS = ["alice", "carol", "dave"];

@@ -3,8 +3,8 @@
 import { strict } from "../../../node/config/named_modules.ts";
 import { duration, feedNumber, listField, marketNumber, type PlanForm, percent, whole } from "../../../node/config/plan_values.ts";
 import { InputError } from "../../../types/assets/units.ts";
-import { formatPoolList, parsePoolList } from "../../../types/hidden/pool_list.ts";
-import { COLLECT_MS } from "../../../types/hidden/terms.ts";
+import { formatPoolList, parsePoolList } from "../wire/pool_list.ts";
+import { COLLECT_MS } from "../wire/terms.ts";
 
 export const planForm: PlanForm<{ readonly patienceMs: number; readonly pools: string }> = {
   fields: {

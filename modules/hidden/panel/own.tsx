@@ -5,12 +5,12 @@ import type { MarketInfo } from "../../../client/catalog.ts";
 import { runTask } from "../../../client/dashboard/proof/prove.ts";
 import { useStore } from "../../../client/dashboard/store.ts";
 import { grouped } from "../../../client/dashboard/words.ts";
-import type { HiddenAccountView } from "../../../client/hidden/accounts.ts";
-import type { Output } from "../../../client/hidden/views.ts";
 import { Figures, moneyIn } from "../../margin/panel/shown.tsx";
 import type { Done } from "../../markets/panel/tasks.ts";
 import { AccountTitle, fieldsOf, SeedForm, Status, useActivity } from "../../markets/panel/trade.tsx";
 import { borrowTrader, restoreTrader, trader } from "../../markets/panel/trader.ts";
+import type { HiddenAccountView } from "../client/accounts.ts";
+import type { Output } from "../client/views.ts";
 import type { HiddenAct, HiddenDone, HiddenTask } from "./wallet.ts";
 
 interface OwnProps {

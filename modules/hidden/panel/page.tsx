@@ -8,10 +8,10 @@ import { useStore } from "../../../client/dashboard/store.ts";
 import { useCatalog } from "../../../client/dashboard/use_catalog.ts";
 import { useQuery } from "../../../client/dashboard/use_query.ts";
 import { grouped, momentText, shortHash } from "../../../client/dashboard/words.ts";
-import * as views from "../../../client/hidden/views.ts";
 import { t } from "../../../types/schema/index.ts";
 import { Figures, moneyIn, orDash, Table } from "../../margin/panel/shown.tsx";
 import { hidden } from "../api.ts";
+import * as views from "../client/views.ts";
 import { Own } from "./own.tsx";
 
 interface PoolProps {

@@ -1,14 +1,14 @@
 /** What simulated owners do in a pool. They trade close to their limits, half of them never renew, and all cheat now and then. */
 
 import type { Stream } from "../../../simulator/trace/streams.ts";
-import type { HiddenInput } from "../../../types/hidden/hidden.ts";
-import { changeOf, POINT_BYTES } from "../../../types/hidden/lists.ts";
-import { AUCTION_PRICES, edgesOf, type Factors, isNearEdge, PERCENT, takeoverPriceOf } from "../../../types/hidden/terms.ts";
 import type { Layout } from "../../../types/modules/declaration.ts";
 import { encodePayload } from "../../../types/modules/layout.ts";
 import { encodeLongOperation } from "../../../types/modules/long_operation.ts";
 import type { Operation } from "../../../types/transactions/transaction.ts";
+import type { HiddenInput } from "../api.ts";
 import { hidden } from "../api.ts";
+import { changeOf, POINT_BYTES } from "../wire/lists.ts";
+import { AUCTION_PRICES, edgesOf, type Factors, isNearEdge, PERCENT, takeoverPriceOf } from "../wire/terms.ts";
 import { decodeNote, encodeNote, type Note } from "./notes.ts";
 import { Owner, type Person, type Tools } from "./owner.ts";
 import type { PoolView } from "./views.ts";

@@ -2,10 +2,10 @@
  *  and replaced, and a second ledger joins from a snapshot. Even seeds have revision 1. Of three seeds, the second has a midpoint pool too, and the third
  *  gets one with an upgrade from version 1. The first leaves more of the bucket to the other pools. */
 
-import { encodeScalar } from "../../../crypto/hidden/scalars.ts";
 import { plannedModuleOf } from "../../../crypto/table_proof.ts";
 import { BTC, ETH, type Plan, START_PRICE } from "../../margin/sim/world.ts";
 import { hidden } from "../api.ts";
+import { encodeScalar } from "../crypto/scalars.ts";
 import { Crowd, slotsOfAction } from "./actions.ts";
 import { query } from "./views.ts";
 import { HiddenWorld, NAMES, PARAMETERS, personOf, suite, WITH_MIDPOINT } from "./world.ts";

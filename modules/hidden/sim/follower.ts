@@ -1,6 +1,5 @@
 /** HO13: follows a ledger block by block with the model, and checks the invariants. */
 
-import { amountPoint, commit } from "../../../crypto/hidden/commitments.ts";
 import type { Ledger } from "../../../ledger/ledger.ts";
 import { readRun } from "../../../simulator/modules/model_runs.ts";
 import type { Follower } from "../../../simulator/workload/module_model.ts";
@@ -12,6 +11,7 @@ import { decodePayload } from "../../../types/modules/layout.ts";
 import { moduleAccountOf } from "../../../types/modules/table_layout.ts";
 import { signedTransactionCodec } from "../../../types/transactions/transaction.ts";
 import { hidden } from "../api.ts";
+import { amountPoint, commit } from "../crypto/commitments.ts";
 import { PlainBudget } from "./budget.ts";
 import { type PlainAccount, PlainPool } from "./model.ts";
 import { decodeNote, holdingsOf } from "./notes.ts";

@@ -1,9 +1,9 @@
 /** HO13: a pool in the clear. It follows the chain's events with the secrets of the notes, and says which rule an event has broken. */
 
-import { addPoints, splitCiphertext, subtractPoints } from "../../../crypto/hidden/commitments.ts";
-import type { HiddenInput, HoldRecord } from "../../../types/hidden/hidden.ts";
-import type { Band, Edges } from "../../../types/hidden/terms.ts";
 import type { Values } from "../../../types/modules/declaration.ts";
+import type { HiddenInput, HoldRecord } from "../api.ts";
+import { addPoints, splitCiphertext, subtractPoints } from "../crypto/commitments.ts";
+import type { Band, Edges } from "../wire/terms.ts";
 import { decodeNote, type Note } from "./notes.ts";
 import { lotAt, runPlainAuction } from "./plain_auction.ts";
 import { type Closing, isBeyond, PlainClaims } from "./plain_claims.ts";

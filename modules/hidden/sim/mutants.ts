@@ -3,7 +3,7 @@
 import type { Mutant } from "../../../simulator/mutants/mutant.ts";
 
 const inState = (file: string, rule: string) => ({ class: "hidden", file: `modules/hidden/state/${file}.ts`, rule }) as const;
-const CLAIMS = { class: "hidden", file: "crypto/hidden/claims.ts" } as const;
+const CLAIMS = { class: "hidden", file: "modules/hidden/crypto/claims.ts" } as const;
 
 export const MUTANTS: readonly Mutant[] = [
   {
@@ -16,7 +16,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     class: "hidden",
-    file: "crypto/hidden/verify.ts",
+    file: "modules/hidden/crypto/verify.ts",
     name: "ciphertexts-unchecked",
     rule: "HO3",
     find: "return verifyCiphertexts(",
@@ -32,7 +32,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     class: "hidden",
-    file: "types/hidden/terms.ts",
+    file: "modules/hidden/wire/terms.ts",
     name: "fill-rounds-towards-trader",
     rule: "HO7",
     find: "quotient * divisor > dividend ? quotient - 1n : quotient",

@@ -1,12 +1,12 @@
 /** The notes of simulated owners. They are not encrypted, so the model reads all secrets from the blocks, and an owner keeps no state. */
 
 import { sha256 } from "../../../crypto/hashes.ts";
-import { combineOpenings, EMPTY_OPENING, type Opening } from "../../../crypto/hidden/commitments.ts";
-import type { Holdings } from "../../../crypto/hidden/prove.ts";
-import { encodeScalar, fromLittleEndian, reduce } from "../../../crypto/hidden/scalars.ts";
 import { concatBytes } from "../../../types/bytes.ts";
-import { decodeIntegers, encodeIntegers, partsOf } from "../../../types/hidden/lists.ts";
-import { AUCTION_LEVELS } from "../../../types/hidden/terms.ts";
+import { combineOpenings, EMPTY_OPENING, type Opening } from "../crypto/commitments.ts";
+import type { Holdings } from "../crypto/prove.ts";
+import { encodeScalar, fromLittleEndian, reduce } from "../crypto/scalars.ts";
+import { decodeIntegers, encodeIntegers, partsOf } from "../wire/lists.ts";
+import { AUCTION_LEVELS } from "../wire/terms.ts";
 import type { MemberView } from "./views.ts";
 
 export interface Note {

@@ -1,23 +1,15 @@
 /** Makes the operations of a simulated owner from a pool as a query shows it. It checks nothing, so it also proves false statements. */
 
-import { combineOpenings, commit, encrypt, type Opening, scalarFromBytes } from "../../../crypto/hidden/commitments.ts";
-import {
-  type Holdings,
-  proveBand,
-  proveDealSide,
-  proveDealSize,
-  proveOrder,
-  proveWithdrawal,
-  type Secrets,
-} from "../../../crypto/hidden/prove.ts";
-import { encodeScalar } from "../../../crypto/hidden/scalars.ts";
-import type { AccountCommitments, BandEdges, BandStatement, PoolScope } from "../../../crypto/hidden/statements.ts";
 import { concatBytes, fromHex, toHex } from "../../../types/bytes.ts";
-import type { HiddenInput } from "../../../types/hidden/hidden.ts";
-import { changeOf, encodePositions, type TakenPosition } from "../../../types/hidden/lists.ts";
-import { offerSigningBytes } from "../../../types/hidden/offer.ts";
-import { type Band, edgesOf, type Factors } from "../../../types/hidden/terms.ts";
 import { type AccountId, type ChainId, ZERO_HASH } from "../../../types/ids.ts";
+import type { HiddenInput } from "../api.ts";
+import { combineOpenings, commit, encrypt, type Opening, scalarFromBytes } from "../crypto/commitments.ts";
+import { type Holdings, proveBand, proveDealSide, proveDealSize, proveOrder, proveWithdrawal, type Secrets } from "../crypto/prove.ts";
+import { encodeScalar } from "../crypto/scalars.ts";
+import type { AccountCommitments, BandEdges, BandStatement, PoolScope } from "../crypto/statements.ts";
+import { changeOf, encodePositions, type TakenPosition } from "../wire/lists.ts";
+import { offerSigningBytes } from "../wire/offer.ts";
+import { type Band, edgesOf, type Factors } from "../wire/terms.ts";
 import { encodeNote, holdingsOf, openingsOfOrder } from "./notes.ts";
 import type { MemberView, PoolView } from "./views.ts";
 

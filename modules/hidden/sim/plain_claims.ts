@@ -1,6 +1,6 @@
 /** HO13, HO35 to HO37: the claims of a margin pool in the clear, and what closing a position must come to for its owner. */
 
-import type { Edges } from "../../../types/hidden/terms.ts";
+import type { Edges } from "../wire/terms.ts";
 import { check, percent } from "./rules.ts";
 
 interface Claim {

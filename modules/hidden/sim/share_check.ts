@@ -1,14 +1,14 @@
 /** HO13: watches the shares that honest simulated validators send. */
 
-import { verifyShares } from "../../../crypto/hidden/shares.ts";
 import type { Ledger } from "../../../ledger/ledger.ts";
 import type { Scenario } from "../../../simulator/scenario/manifest.ts";
 import type { Fact } from "../../../simulator/trace/facts.ts";
 import type { SimulatedNodes } from "../../../simulator/workload/module_traffic.ts";
 import { fromHex } from "../../../types/bytes.ts";
-import type { HiddenInput, RequestRecord } from "../../../types/hidden/hidden.ts";
-import { POINT_BYTES, partsOf } from "../../../types/hidden/lists.ts";
 import type { AccountId } from "../../../types/ids.ts";
+import type { HiddenInput, RequestRecord } from "../api.ts";
+import { verifyShares } from "../crypto/shares.ts";
+import { POINT_BYTES, partsOf } from "../wire/lists.ts";
 import { readOperation } from "./follower.ts";
 import { tablesOf } from "./views.ts";
 

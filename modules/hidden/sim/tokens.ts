@@ -2,17 +2,17 @@
  *  clear, so it holds exactly for a true statement and hides nothing. Transcripts and the proofs of HO3 are real. No node loads this file. */
 
 import { sha256 } from "../../../crypto/hashes.ts";
-import { encodePoint, isIdentity, type Product, sumOf } from "../../../crypto/hidden/points.ts";
-import type { proveRange, verifyRange } from "../../../crypto/hidden/range_proof.ts";
-import { encodeScalar, fromLittleEndian, powersOf } from "../../../crypto/hidden/scalars.ts";
-import { verifyStatement } from "../../../crypto/hidden/verify.ts";
 import type { ModuleState } from "../../../ledger/modules/interface.ts";
 import { asciiBytes, bytesEqual, concatBytes, toHex } from "../../../types/bytes.ts";
 import { createBoundedMap } from "../../../types/collections/bounded_map.ts";
-import { decodeIntegers, encodeIntegers, INTEGER_BYTES, partsOf } from "../../../types/hidden/lists.ts";
+import { encodePoint, isIdentity, type Product, sumOf } from "../crypto/points.ts";
+import type { proveRange, verifyRange } from "../crypto/range_proof.ts";
+import { encodeScalar, fromLittleEndian, powersOf } from "../crypto/scalars.ts";
+import { verifyStatement } from "../crypto/verify.ts";
 import { state } from "../state/index.ts";
 import { decodeJob } from "../state/jobs.ts";
 import { state as firstVersion } from "../state/version_1/state.ts";
+import { decodeIntegers, encodeIntegers, INTEGER_BYTES, partsOf } from "../wire/lists.ts";
 
 const MARK = asciiBytes("simulated token.");
 const OPENING_BYTES = INTEGER_BYTES + 32;

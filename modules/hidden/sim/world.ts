@@ -3,8 +3,6 @@
 
 import { verifyEd25519 as verifyPlanSignature } from "../../../crypto/ed25519_noble.ts";
 import { sha256 } from "../../../crypto/hashes.ts";
-import { encodeScalar, innerProduct, powersOf, scalarFromBytes } from "../../../crypto/hidden/scalars.ts";
-import { publicGroup } from "../../../crypto/hidden/shares.ts";
 import { createSealingSuite } from "../../../crypto/sealing/suite.ts";
 import type { Ledger } from "../../../ledger/ledger.ts";
 import type { ModuleState } from "../../../ledger/modules/interface.ts";
@@ -12,7 +10,6 @@ import { createFastBls } from "../../../simulator/cluster/fast_signatures.ts";
 import { createStream, type Stream } from "../../../simulator/trace/streams.ts";
 import type { ExecutableBlock, ParsedTransaction } from "../../../types/application.ts";
 import { bytesEqual, concatBytes, fromHex } from "../../../types/bytes.ts";
-import { formatPoolList } from "../../../types/hidden/pool_list.ts";
 import type { Values } from "../../../types/modules/declaration.ts";
 import { localErrorOf } from "../../../types/modules/result_codes.ts";
 import type { PlannedModule } from "../../../types/modules/upgrade_plan.ts";
@@ -34,6 +31,9 @@ import {
 } from "../../margin/sim/world.ts";
 import { state as revisionState } from "../../revision/state/index.ts";
 import { hidden, hiddenV1 } from "../api.ts";
+import { encodeScalar, innerProduct, powersOf, scalarFromBytes } from "../crypto/scalars.ts";
+import { publicGroup } from "../crypto/shares.ts";
+import { formatPoolList } from "../wire/pool_list.ts";
 import { type Action, slotsOfAction } from "./actions.ts";
 import { HiddenFollower } from "./follower.ts";
 import { Owner, type Person, type Tools } from "./owner.ts";

@@ -1,11 +1,11 @@
 /** HO1 Accounts, and HO2 the public amounts that enter and leave them. */
 
-import { addAmount, commit } from "../../../crypto/hidden/commitments.ts";
-import { parseScalar } from "../../../crypto/hidden/scalars.ts";
-import type { Statement } from "../../../crypto/hidden/statements.ts";
 import { fromHex, toHex } from "../../../types/bytes.ts";
-import type { AccountRecord, HiddenInput, PoolRecord } from "../../../types/hidden/hidden.ts";
-import { POOL_ACCOUNTS_MAX, POOL_GRAINS_LIMIT } from "../../../types/hidden/terms.ts";
+import type { AccountRecord, HiddenInput, PoolRecord } from "../api.ts";
+import { addAmount, commit } from "../crypto/commitments.ts";
+import { parseScalar } from "../crypto/scalars.ts";
+import type { Statement } from "../crypto/statements.ts";
+import { POOL_ACCOUNTS_MAX, POOL_GRAINS_LIMIT } from "../wire/terms.ts";
 import { isBandValid, isPaused, setBand } from "./bands.ts";
 import { repayClaims } from "./claims.ts";
 import {

@@ -1,13 +1,13 @@
 /** The repeated hidden auction of a pool: HO5 orders, HO6 the close, HO7 settlement, and HO8 void auctions. */
 
-import { type CiphertextParts, combinePoints, splitCiphertext } from "../../../crypto/hidden/commitments.ts";
-import type { OrderStatement } from "../../../crypto/hidden/statements.ts";
 import { concatBytes, fromHex, toHex } from "../../../types/bytes.ts";
-import type { AuctionRecord, HiddenInput, PoolRecord } from "../../../types/hidden/hidden.ts";
-import { encodeFactors, encodeIntegers, POINT_BYTES, partsOf } from "../../../types/hidden/lists.ts";
-import { AUCTION_ORDERS_MIN, auctionPricesOf, factorsOf, isLotInRange, orderCostsOf, RESULTS_KEPT } from "../../../types/hidden/terms.ts";
 import { MARKET_STATES } from "../../../types/markets/markets.ts";
 import { disputeTimeOf } from "../../../types/modules/dispute_time.ts";
+import type { AuctionRecord, HiddenInput, PoolRecord } from "../api.ts";
+import { type CiphertextParts, combinePoints, splitCiphertext } from "../crypto/commitments.ts";
+import type { OrderStatement } from "../crypto/statements.ts";
+import { encodeFactors, encodeIntegers, POINT_BYTES, partsOf } from "../wire/lists.ts";
+import { AUCTION_ORDERS_MIN, auctionPricesOf, factorsOf, isLotInRange, orderCostsOf, RESULTS_KEPT } from "../wire/terms.ts";
 import { clear } from "./clearing.ts";
 import {
   changeAccount,

@@ -1,9 +1,9 @@
 /** PM2 The bands of margin accounts, PM3 their lapse, and the end of a position (PM4, PM5). */
 
-import { combinePoints } from "../../../crypto/hidden/commitments.ts";
 import { fromHex, toHex } from "../../../types/bytes.ts";
-import type { BandRecord, PoolRecord } from "../../../types/hidden/hidden.ts";
-import { BAND_RATES, type Band, PERCENT, percentOf } from "../../../types/hidden/terms.ts";
+import type { BandRecord, PoolRecord } from "../api.ts";
+import { combinePoints } from "../crypto/commitments.ts";
+import { BAND_RATES, type Band, PERCENT, percentOf } from "../wire/terms.ts";
 import { type AccountKey, changeAccount, entryOf, type HiddenContext, NO_POINT, WORK } from "./context.ts";
 import { dropRequest, requestOpening } from "./openings.ts";
 

@@ -1,8 +1,8 @@
 /** HO37 Claims: what a position has lost beyond its band. The debtor's hidden cash is charged at once, and may not cover that, so the
  *  pool keeps the amount until the debtor proves that it did. */
 
-import { CLAIMS_MAX } from "../../../types/hidden/terms.ts";
 import type { AccountId } from "../../../types/ids.ts";
+import { CLAIMS_MAX } from "../wire/terms.ts";
 import { type AccountKey, entryOf, type HiddenContext, isFirstVersion, NOBODY, WORK } from "./context.ts";
 
 export interface Claim {

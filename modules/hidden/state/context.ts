@@ -1,14 +1,13 @@
 /** What the kernel and the earlier modules give the hidden module, and the reads and writes that all its parts share. */
 
 import type { ModuleContext, TableReader } from "../../../ledger/modules/interface.ts";
-import type { AccountRecord, HoldRecord, PoolRecord } from "../../../types/hidden/hidden.ts";
-import { POOL_ACCOUNTS_MAX } from "../../../types/hidden/terms.ts";
 import { type AccountId, ZERO_HASH } from "../../../types/ids.ts";
 import type { MarginService } from "../../margin/state/service.ts";
 import type { MarketsService } from "../../markets/state/service.ts";
 import type { OracleService } from "../../oracles/state/service.ts";
 import type { VenueService } from "../../venue/state/service.ts";
-import type { hidden } from "../api.ts";
+import type { AccountRecord, HoldRecord, hidden, PoolRecord } from "../api.ts";
+import { POOL_ACCOUNTS_MAX } from "../wire/terms.ts";
 
 /** In version 1 it lacks `oracles`, and all that version 2 appends to the declaration. */
 export type HiddenContext = ModuleContext<typeof hidden> & {

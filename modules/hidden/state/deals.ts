@@ -1,12 +1,12 @@
 /** The operations of margin accounts: PM1 deals, PM2 renewals and PM4 takeovers. */
 
-import { addAmount, addPoints, isPoint, splitCiphertext, subtractPoints } from "../../../crypto/hidden/commitments.ts";
-import type { BandStatement, DealSide, DealStatement } from "../../../crypto/hidden/statements.ts";
 import { fromHex, toHex } from "../../../types/bytes.ts";
-import type { HiddenInput } from "../../../types/hidden/hidden.ts";
-import { changeOf, decodePositions, type TakenPosition } from "../../../types/hidden/lists.ts";
-import { offerSigningBytes } from "../../../types/hidden/offer.ts";
-import { type Band, edgesOf, isNearEdge, LOT_GRAINS_LIMIT, PERCENT, takeoverPriceOf, type Valuation } from "../../../types/hidden/terms.ts";
+import type { HiddenInput } from "../api.ts";
+import { addAmount, addPoints, isPoint, splitCiphertext, subtractPoints } from "../crypto/commitments.ts";
+import type { BandStatement, DealSide, DealStatement } from "../crypto/statements.ts";
+import { changeOf, decodePositions, type TakenPosition } from "../wire/lists.ts";
+import { offerSigningBytes } from "../wire/offer.ts";
+import { type Band, edgesOf, isNearEdge, LOT_GRAINS_LIMIT, PERCENT, takeoverPriceOf, type Valuation } from "../wire/terms.ts";
 import { closePosition, isBandValid, isPaused, setBand, slowToleranceOf } from "./bands.ts";
 import { addClaim, repayClaims } from "./claims.ts";
 import {

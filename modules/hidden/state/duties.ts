@@ -1,14 +1,14 @@
 /** HO11 The free messages of validators: which ones the chain takes (MK41), and which ones a validator owes (MK42). */
 
-import { findAmount } from "../../../crypto/hidden/discrete_log.ts";
 import type { Duty } from "../../../ledger/modules/interface.ts";
 import { concatBytes, toHex } from "../../../types/bytes.ts";
 import { createBoundedMap } from "../../../types/collections/bounded_map.ts";
-import type { RequestRecord } from "../../../types/hidden/hidden.ts";
-import { encodeIntegers, POINT_BYTES, partsOf } from "../../../types/hidden/lists.ts";
-import { POOL_ACCOUNTS_MAX, POSITION_LOTS_LIMIT } from "../../../types/hidden/terms.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import type { KeyHolder } from "../../../types/sealing/key_holder.ts";
+import type { RequestRecord } from "../api.ts";
+import { findAmount } from "../crypto/discrete_log.ts";
+import { encodeIntegers, POINT_BYTES, partsOf } from "../wire/lists.ts";
+import { POOL_ACCOUNTS_MAX, POSITION_LOTS_LIMIT } from "../wire/terms.ts";
 import { countersOf, type HiddenContext, ONLY } from "./context.ts";
 import { sharedPointsOf } from "./openings.ts";
 

@@ -1,10 +1,10 @@
 /** The handlers of the hidden module (../SPEC.md). They compute on public points only, and never learn an amount that is not opened. */
 
 import { decoded, type Handlers, implement, type ModuleState } from "../../../ledger/modules/interface.ts";
-import { parsePoolList } from "../../../types/hidden/pool_list.ts";
-import { POOL_ACCOUNTS_PRICED } from "../../../types/hidden/terms.ts";
 import { advanceDisputeTime } from "../../../types/modules/dispute_time.ts";
 import { hidden } from "../api.ts";
+import { parsePoolList } from "../wire/pool_list.ts";
+import { POOL_ACCOUNTS_PRICED } from "../wire/terms.ts";
 import { close, deposit, payVenue, withdraw } from "./accounts.ts";
 import { advanceAuction, order, settleAuction } from "./auctions.ts";
 import { noteOpenedSize } from "./bands.ts";

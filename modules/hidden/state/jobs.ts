@@ -1,9 +1,9 @@
 /** MK44: a statement with its proof as bytes, for the verifier. Jobs are made by the handlers and never stored or sent to a peer. */
 
-import type { Statement } from "../../../crypto/hidden/statements.ts";
-import { verifyStatement } from "../../../crypto/hidden/verify.ts";
 import { asciiBytes, fromHex, toHex } from "../../../types/bytes.ts";
 import { decodeUtf8 } from "../../../types/schema/utf8.ts";
+import type { Statement } from "../crypto/statements.ts";
+import { verifyStatement } from "../crypto/verify.ts";
 
 export interface Job {
   readonly statement: Statement;

@@ -1,9 +1,9 @@
 /** HO30 The index of a midpoint pool in ticks of its market, and HO31 the price at which its auction crosses. */
 
-import type { AuctionRecord, PoolRecord } from "../../../types/hidden/hidden.ts";
-import { collarAround } from "../../../types/hidden/terms.ts";
 import { MARKET_STATES } from "../../../types/markets/markets.ts";
-import { REPORT_AGE_MS_MAX } from "../../../types/oracles/feeds.ts";
+import { REPORT_AGE_MS_MAX } from "../../oracles/wire/feeds.ts";
+import type { AuctionRecord, PoolRecord } from "../api.ts";
+import { collarAround } from "../wire/terms.ts";
 import { entryOf, type HiddenContext } from "./context.ts";
 
 /** Leaves room for the collar in the 32 bits of a price. */

@@ -1,16 +1,16 @@
 /** HO4 Requests to open sums of ciphertexts, the validators' shares, and the check of the amounts. HO10 The chain's record of the key. */
 
 import { sha256 } from "../../../crypto/hashes.ts";
-import { amountPoint, subtractPoints } from "../../../crypto/hidden/commitments.ts";
-import { isIdentity } from "../../../crypto/hidden/points.ts";
-import { combineShares, verifyShares } from "../../../crypto/hidden/shares.ts";
 import { bytesEqual, concatBytes, fromHex, toHex } from "../../../types/bytes.ts";
-import type { HiddenInput, RequestRecord } from "../../../types/hidden/hidden.ts";
-import { decodeIntegers, INTEGER_BYTES, POINT_BYTES, partsOf } from "../../../types/hidden/lists.ts";
 import { type AccountId, ValidatorIndex } from "../../../types/ids.ts";
 import { VALIDATORS_MAX } from "../../../types/limits.ts";
 import { disputeTimeOf } from "../../../types/modules/dispute_time.ts";
 import type { KeySharing } from "../../../types/sealing/key_holder.ts";
+import type { HiddenInput, RequestRecord } from "../api.ts";
+import { amountPoint, subtractPoints } from "../crypto/commitments.ts";
+import { isIdentity } from "../crypto/points.ts";
+import { combineShares, verifyShares } from "../crypto/shares.ts";
+import { decodeIntegers, INTEGER_BYTES, POINT_BYTES, partsOf } from "../wire/lists.ts";
 import { type AccountKey, count, entryOf, type HiddenContext, NO_BYTES, ONLY, type Outcome, WORK } from "./context.ts";
 
 type Sums = Pick<RequestRecord, "commitments" | "points">;

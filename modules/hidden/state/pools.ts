@@ -1,8 +1,11 @@
 /** HO1 Pools from their opening to their retirement, and PM5 the value of a margin pool. */
 
 import type { TableReader } from "../../../ledger/modules/interface.ts";
-import type { BandRecord, HiddenInput, HoldRecord, PoolRecord } from "../../../types/hidden/hidden.ts";
-import type { ListedPool } from "../../../types/hidden/pool_list.ts";
+import type { Market } from "../../../types/markets/markets.ts";
+import { disputeTimeOf } from "../../../types/modules/dispute_time.ts";
+import { STATUS } from "../../margin/state/service.ts";
+import type { BandRecord, HiddenInput, HoldRecord, PoolRecord } from "../api.ts";
+import type { ListedPool } from "../wire/pool_list.ts";
 import {
   COLLECT_MS,
   type Edges,
@@ -16,10 +19,7 @@ import {
   POOLS_LIVE_MAX,
   POOLS_MAX,
   type Valuation,
-} from "../../../types/hidden/terms.ts";
-import type { Market } from "../../../types/markets/markets.ts";
-import { disputeTimeOf } from "../../../types/modules/dispute_time.ts";
-import { STATUS } from "../../margin/state/service.ts";
+} from "../wire/terms.ts";
 import { payVenue } from "./accounts.ts";
 import { midOf, voidAuction } from "./auctions.ts";
 import { closePosition, lapse } from "./bands.ts";

@@ -1,9 +1,9 @@
 /** Builds statements from the state, and has them verified. HO9 All proofs share a token bucket of nominal verifying time, whose
  *  reserve one account cannot empty. */
 
-import type { AccountCommitments, BandEdges, PoolScope } from "../../../crypto/hidden/statements.ts";
 import { fromHex } from "../../../types/bytes.ts";
-import { type Band, BUCKET, edgesOf, PROOF_MS } from "../../../types/hidden/terms.ts";
+import type { AccountCommitments, BandEdges, PoolScope } from "../crypto/statements.ts";
+import { type Band, BUCKET, edgesOf, PROOF_MS } from "../wire/terms.ts";
 import { countersOf, type HiddenContext, type Member, ONLY, type Outcome } from "./context.ts";
 import { encodeJob, type Job } from "./jobs.ts";
 

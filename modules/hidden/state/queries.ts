@@ -1,10 +1,9 @@
 /** The queries of the hidden module. They show only what its tables hold. */
 
 import type { Handlers } from "../../../ledger/modules/interface.ts";
-import type { AccountRecord, PoolRecord } from "../../../types/hidden/hidden.ts";
-import { decodeFactors, decodeIntegers } from "../../../types/hidden/lists.ts";
-import { auctionPricesOf, CLAIMS_MAX, collarAround, edgesOf, orderCostsOf } from "../../../types/hidden/terms.ts";
-import type { hidden } from "../api.ts";
+import type { AccountRecord, hidden, PoolRecord } from "../api.ts";
+import { decodeFactors, decodeIntegers } from "../wire/lists.ts";
+import { auctionPricesOf, CLAIMS_MAX, collarAround, edgesOf, orderCostsOf } from "../wire/terms.ts";
 import { resultsIn } from "./auctions.ts";
 import { type AccountKey, countersOf, entriesIn, type HiddenContext, NO_POINT, NOBODY, ONLY } from "./context.ts";
 import { bucketMsOf } from "./proofs.ts";

@@ -1,8 +1,8 @@
 /** HO36 Winds up a margin pool that is held at an edge, at the market's price. What a position has lost beyond its band is advanced by
  *  opened positions on the other side, and becomes their claim (HO37). */
 
-import type { BandRecord, HoldRecord, PoolRecord } from "../../../types/hidden/hidden.ts";
-import { edgesOf, PERCENT, percentOf, type Valuation } from "../../../types/hidden/terms.ts";
+import type { BandRecord, HoldRecord, PoolRecord } from "../api.ts";
+import { edgesOf, PERCENT, percentOf, type Valuation } from "../wire/terms.ts";
 import { closePosition, lapse } from "./bands.ts";
 import { addClaim } from "./claims.ts";
 import { type AccountKey, entriesIn, type HiddenContext, WORK } from "./context.ts";

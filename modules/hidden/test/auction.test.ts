@@ -1,11 +1,7 @@
 /** Accounts, openings and the call auction on the real ledger. The model checks every block too. */
 
 import t from "tap";
-import { encodeScalar } from "../../../crypto/hidden/scalars.ts";
 import { plannedModuleOf } from "../../../crypto/table_proof.ts";
-import { encodeIntegers } from "../../../types/hidden/lists.ts";
-import { parsePoolList } from "../../../types/hidden/pool_list.ts";
-import { POOL_ACCOUNTS_MAX, POOLS_LIVE_MAX } from "../../../types/hidden/terms.ts";
 import { Height } from "../../../types/ids.ts";
 import { tableLayoutOf } from "../../../types/modules/table_layout.ts";
 import { FREE_NONCE_MIN } from "../../../types/sealing/key_holder.ts";
@@ -13,6 +9,7 @@ import { buildTransaction } from "../../../types/transactions/transaction.ts";
 import { balanceOf } from "../../margin/sim/invariants.ts";
 import { BTC, COIN, DOLLAR, idOf, SPOT, USD } from "../../margin/sim/world.ts";
 import { hidden } from "../api.ts";
+import { encodeScalar } from "../crypto/scalars.ts";
 import { slotsOfAction } from "../sim/actions.ts";
 import { runPlainAuction } from "../sim/plain_auction.ts";
 import { proveToken } from "../sim/tokens.ts";
@@ -20,6 +17,9 @@ import { query } from "../sim/views.ts";
 import { COLLECT_MS, HiddenWorld, HOLDERS, MARGIN_POOL, NAMES, PARAMETERS, AUCTION_POOL as pool, suite } from "../sim/world.ts";
 import { clear } from "../state/clearing.ts";
 import { state } from "../state/index.ts";
+import { encodeIntegers } from "../wire/lists.ts";
+import { parsePoolList } from "../wire/pool_list.ts";
+import { POOL_ACCOUNTS_MAX, POOLS_LIVE_MAX } from "../wire/terms.ts";
 
 const LOT = 10_000;
 const lotsAt = (levels) => Array.from({ length: 16 }, (_, level) => levels[level] ?? 0);

@@ -1,13 +1,13 @@
 /** What strangers can make a block do, and what a pool's places cost, at revision 1. The model checks every block too. */
 
 import t from "tap";
-import { offerSigningBytes } from "../../../types/hidden/offer.ts";
 import { revision as revisionApi } from "../../../types/modules/revision.ts";
 import { activeOf, BTC, DOLLAR, idOf, SPOT } from "../../margin/sim/world.ts";
 import { slotsOfAction } from "../sim/actions.ts";
 import { query } from "../sim/views.ts";
 import { AUCTION_POOL, COLLECT_MS, HiddenWorld, MARGIN_POOL, PARAMETERS, personOf } from "../sim/world.ts";
 import { state } from "../state/index.ts";
+import { offerSigningBytes } from "../wire/offer.ts";
 
 const NO_BYTES = new Uint8Array(0);
 const namesOf = (count) => Array.from({ length: count }, (_, index) => `trader ${index}`);

@@ -3,11 +3,11 @@
 
 import { equal } from "node:assert/strict";
 import t from "tap";
-import { takeoverPriceOf } from "../../../types/hidden/terms.ts";
 import { balanceOf } from "../../margin/sim/invariants.ts";
 import { DOLLAR, idOf, USD } from "../../margin/sim/world.ts";
 import { query } from "../sim/views.ts";
 import { HiddenWorld, MARGIN_POOL as pool } from "../sim/world.ts";
+import { takeoverPriceOf } from "../wire/terms.ts";
 
 /** Each deal is [buyer, seller, lots, rate], at a dollar a lot. */
 function open(deposits, deals, options = {}) {

@@ -2,11 +2,11 @@
  *  The audit (MK51) checks the module's account after every block. */
 
 import t from "tap";
-import { takeoverPriceOf } from "../../../types/hidden/terms.ts";
 import { BTC, DOLLAR, idOf, op } from "../../margin/sim/world.ts";
 import { query } from "../sim/views.ts";
 import { HiddenWorld, MARGIN_POOL as pool } from "../sim/world.ts";
 import { state } from "../state/index.ts";
+import { takeoverPriceOf } from "../wire/terms.ts";
 
 const NO_NOTE = { note: new Uint8Array(0) };
 

@@ -5,22 +5,22 @@
  *  so lengths and repetitions count too. A new field is plaintext until it is listed. */
 
 import { equal } from "node:assert/strict";
-import { restoreWallet } from "../../../client/hidden/wallet.ts";
 import { sha256 } from "../../../crypto/hashes.ts";
-import { combinePoints, splitCiphertext, subtractPoints } from "../../../crypto/hidden/commitments.ts";
-import { findAmount } from "../../../crypto/hidden/discrete_log.ts";
-import { openNote } from "../../../crypto/hidden/notes.ts";
-import { fromLittleEndian } from "../../../crypto/hidden/scalars.ts";
-import { combineShares } from "../../../crypto/hidden/shares.ts";
 import { asciiBytes, fromHex, toHex } from "../../../types/bytes.ts";
-import { partsOf } from "../../../types/hidden/lists.ts";
 import { balanceOf } from "../../margin/sim/invariants.ts";
 import { COIN, idOf, USD } from "../../margin/sim/world.ts";
+import { restoreWallet } from "../client/wallet.ts";
+import { combinePoints, splitCiphertext, subtractPoints } from "../crypto/commitments.ts";
+import { findAmount } from "../crypto/discrete_log.ts";
+import { openNote } from "../crypto/notes.ts";
+import { fromLittleEndian } from "../crypto/scalars.ts";
+import { combineShares } from "../crypto/shares.ts";
 import { slotsOfAction } from "../sim/actions.ts";
 import { readOperation } from "../sim/follower.ts";
 import { eventsOf } from "../sim/views.ts";
 import { HiddenWorld, NAMES, WITH_MIDPOINT } from "../sim/world.ts";
 import { state } from "../state/index.ts";
+import { partsOf } from "../wire/lists.ts";
 
 const POINTS = ["ciphertexts", "size", "cash", "sizePoint", "commitments", "points"];
 const CIPHERTEXT = [...POINTS, "note", "firstNote", "proof", "signature", "shares", "sizeBlinding", "cashBlinding", "transaction"];

@@ -2,9 +2,9 @@
  *  to each observer. The validators' threshold must tell them apart, which shows that they do differ. */
 
 import t from "tap";
-import { acceptOffer, proposeDeal } from "../../../client/hidden/offers.ts";
-import { closingOf, depositOf, orderOf, renewalOf, takeoverOf, withdrawalOf } from "../../../client/hidden/operations.ts";
 import { DOLLAR, idOf } from "../../margin/sim/world.ts";
+import { acceptOffer, proposeDeal } from "../client/offers.ts";
+import { closingOf, depositOf, orderOf, renewalOf, takeoverOf, withdrawalOf } from "../client/operations.ts";
 import { query } from "../sim/views.ts";
 import { AUCTION_POOL as LADDER_POOL, MARGIN_POOL, MIDPOINT_POOL, NAMES, personOf } from "../sim/world.ts";
 import { COUNTERPARTY, differences, ObservedChain } from "./observed_chain.ts";

@@ -2,8 +2,8 @@
  *  offline, and the wallet's own choice of positions reaches the chain some seconds after the state that it was made from. */
 
 import t from "tap";
-import { advanceOf, worthTaking } from "../../../client/hidden/takeovers.ts";
 import { DOLLAR, START_PRICE } from "../../margin/sim/world.ts";
+import { advanceOf, worthTaking } from "../client/takeovers.ts";
 import { HiddenWorld, PARAMETERS, MARGIN_POOL as pool } from "../sim/world.ts";
 
 /** Offline owner, online owner, and the lots that the first buys. */

@@ -1,9 +1,9 @@
 /** The price that a wallet offers for an opened position. */
 
 import t from "tap";
-import { offeredPriceOf } from "../../../client/hidden/bands.ts";
-import { takerBandOf } from "../../../client/hidden/takeovers.ts";
-import { edgesOf, takeoverPriceOf } from "../../../types/hidden/terms.ts";
+import { offeredPriceOf } from "../client/bands.ts";
+import { takerBandOf } from "../client/takeovers.ts";
+import { edgesOf, takeoverPriceOf } from "../wire/terms.ts";
 
 const terms = { centre: 100_000, lotValue: 100_000, rate: 10 };
 const band = { ...terms, ...edgesOf(terms) };

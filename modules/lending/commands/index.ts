@@ -7,10 +7,10 @@ import type { ModuleCommands } from "../../../node/cli/commands.ts";
 import { nodeOption } from "../../../node/cli/node_option.ts";
 import { readSigner, resolveAccount } from "../../../node/cli/testnet_account.ts";
 import { usageFailure } from "../../../node/command/failure.ts";
-import { PERIOD_SECONDS_DEFAULT } from "../../../types/lending/terms.ts";
 import { ACCOUNT, addOwn, type Options, own, report } from "../../margin/commands/options.ts";
 import { reportGoverned } from "../../margin/commands/venue.ts";
 import { print, withSigner } from "../../markets/commands/options.ts";
+import { PERIOD_SECONDS_DEFAULT } from "../wire/terms.ts";
 import { planForm } from "./plan_form.ts";
 import { describeCollateral, describeLender, describeLoan, describePools } from "./text.ts";
 

@@ -3,9 +3,9 @@
 import { strict } from "../../../node/config/named_modules.ts";
 import { feedSymbol, listField, marketNumber, type PlanForm, percent, requireRange, whole } from "../../../node/config/plan_values.ts";
 import { formatPercent, InputError } from "../../../types/assets/units.ts";
-import * as bounds from "../../../types/lending/terms.ts";
 import type { Values } from "../../../types/modules/declaration.ts";
 import type { lending } from "../api.ts";
+import * as bounds from "../wire/terms.ts";
 
 export const planForm: PlanForm<Values<typeof lending.parameters.fields>> = {
   fields: {

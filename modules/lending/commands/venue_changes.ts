@@ -4,9 +4,9 @@ import { formatGrains } from "../../../client/catalog.ts";
 import { succeeded } from "../../../node/cli/client.ts";
 import * as changes from "../../../node/cli/venue_changes.ts";
 import { formatPercent } from "../../../types/assets/units.ts";
-import { parseCollateralList } from "../../../types/lending/terms.ts";
 import { announcementOf } from "../../../types/venue/announcement.ts";
 import { lending } from "../api.ts";
+import { parseCollateralList } from "../wire/terms.ts";
 
 type Terms = Readonly<Record<"market" | "feed" | "haircutPpm" | "capUnits", number>>;
 

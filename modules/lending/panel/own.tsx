@@ -6,15 +6,15 @@ import { runTask } from "../../../client/dashboard/proof/prove.ts";
 import { useStore } from "../../../client/dashboard/store.ts";
 import { useQuery } from "../../../client/dashboard/use_query.ts";
 import { capitalized, grouped } from "../../../client/dashboard/words.ts";
-import { loanViewOf, type Output, sharesFor } from "../../../client/lending/views.ts";
-import { MARGIN_SUBACCOUNT as subaccount } from "../../../client/margin/terms.ts";
 import { InputError } from "../../../client/units.ts";
 import { t } from "../../../types/schema/index.ts";
+import { MARGIN_SUBACCOUNT as subaccount } from "../../margin/client/terms.ts";
 import { Figures, moneyIn } from "../../margin/panel/shown.tsx";
 import type { Done } from "../../markets/panel/tasks.ts";
 import { AccountTitle, fieldsOf, SeedForm, Status, useActivity } from "../../markets/panel/trade.tsx";
 import { borrowTrader, restoreTrader, trader } from "../../markets/panel/trader.ts";
 import { lending } from "../api.ts";
+import { loanViewOf, type Output, sharesFor } from "../client/views.ts";
 import type { LendingAct, LendingTask } from "./signing.ts";
 
 interface OwnProps {

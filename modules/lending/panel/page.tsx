@@ -7,10 +7,10 @@ import { useStore } from "../../../client/dashboard/store.ts";
 import { useCatalog } from "../../../client/dashboard/use_catalog.ts";
 import { useQuery } from "../../../client/dashboard/use_query.ts";
 import { grouped } from "../../../client/dashboard/words.ts";
-import { collateralViewOf, poolViewOf, type StoredCollateral, type StoredPool } from "../../../client/lending/views.ts";
 import { t } from "../../../types/schema/index.ts";
 import { Figures, moneyIn, Table } from "../../margin/panel/shown.tsx";
 import { lending } from "../api.ts";
+import { collateralViewOf, poolViewOf, type StoredCollateral, type StoredPool } from "../client/views.ts";
 import { Own } from "./own.tsx";
 
 const readPools = t.object(lending.queries.pools.output).read;

@@ -1,9 +1,9 @@
 /** The collateral of each account: its records, and the owner's operations `post` and `release` (X38, X108, X109). */
 
 import { readInteger } from "../../../ledger/bank/amounts.ts";
-import { COLLATERAL_UNITS_MIN, HOLDINGS_MAX } from "../../../types/lending/terms.ts";
 import * as margin from "../../margin/state/service.ts";
 import { lending } from "../api.ts";
+import { COLLATERAL_UNITS_MIN, HOLDINGS_MAX } from "../wire/terms.ts";
 import type { Input, Listing, Outcome, Parts } from "./context.ts";
 import { changeListing } from "./listings.ts";
 import { afterHaircut, capOf } from "./prices.ts";

@@ -1,8 +1,8 @@
 /** The assets that serve as collateral: their records, and the venue's operations on them (X38). */
 
-import * as bounds from "../../../types/lending/terms.ts";
 import type { Market } from "../../../types/markets/markets.ts";
 import { openFund, type Pool } from "../../margin/state/service.ts";
+import * as bounds from "../wire/terms.ts";
 import type { Input, Listing, ListingRecord, Outcome, Parts } from "./context.ts";
 
 const UNPRICED = {

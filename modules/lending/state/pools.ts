@@ -1,8 +1,8 @@
 /** The pool of a quote asset: what it is worth, what it still lends, and the interest that it earns (X39, X112, X114). */
 
-import { COLLATERALS_MAX, ratePpmAt } from "../../../types/lending/terms.ts";
 import { type Account, addCash, debtOf, equityOf, mulDivFloor, PPM } from "../../margin/state/service.ts";
 import { CHARGED_MS_MAX, INTEREST_WORK, YEAR_MS } from "../limits.ts";
+import { COLLATERALS_MAX, ratePpmAt } from "../wire/terms.ts";
 import type { Parts, Reserve } from "./context.ts";
 import { addLots, holdersOf, holdingsOf, removeLots } from "./holdings.ts";
 

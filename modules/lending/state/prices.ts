@@ -1,8 +1,8 @@
 /** What a lot of collateral counts for in each second (X38, X110). Margin calls these while it moves its marks. */
 
-import { CAPS_MAX } from "../../../types/lending/terms.ts";
 import { GAP_MS, GRACE_MS, LOT_VALUE_MAX, mulDivFloor, type Pool, PPM, rateCeil } from "../../margin/state/service.ts";
 import { RISE_PPM_PER_SECOND } from "../limits.ts";
+import { CAPS_MAX } from "../wire/terms.ts";
 import { type Listing, type Parts, secondOf } from "./context.ts";
 import { changeListing } from "./listings.ts";
 

@@ -1,10 +1,10 @@
 /** X111: after the transactions, chooses whose collateral is sold and sends one order for each asset. After the markets have traded, it
  *  shares out what they brought. */
 
-import { COLLATERAL_UNITS_MIN } from "../../../types/lending/terms.ts";
 import { MARKET_STATES } from "../../../types/markets/markets.ts";
 import * as margin from "../../margin/state/service.ts";
 import { SALE_WORK } from "../limits.ts";
+import { COLLATERAL_UNITS_MIN } from "../wire/terms.ts";
 import { type Listing, type Parts, secondOf } from "./context.ts";
 import { holdersOf, holdingsOf, removeLots } from "./holdings.ts";
 import { changeListing, listingsOf } from "./listings.ts";

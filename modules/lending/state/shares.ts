@@ -1,9 +1,9 @@
 /** Lenders: `supply`, `redeem`, and the queue from which redemptions are paid (X113). */
 
 import type { AccountId } from "../../../types/ids.ts";
-import { LENT_UNITS_MIN, REDEMPTIONS_MAX } from "../../../types/lending/terms.ts";
 import * as margin from "../../margin/state/service.ts";
 import { REDEMPTION_WORK, SHARES_MAX } from "../limits.ts";
+import { LENT_UNITS_MIN, REDEMPTIONS_MAX } from "../wire/terms.ts";
 import type { Input, Listing, Outcome, Parts } from "./context.ts";
 import { holdersOf, holdingsOf } from "./holdings.ts";
 import { accrualOf, changeReserve, debtsOf, interestOn, type LendingPool, poolOf, worthOf } from "./pools.ts";

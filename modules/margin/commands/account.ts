@@ -1,11 +1,11 @@
 /** `sealstone margin status`, `deposit` and the other commands for a margin account's money and settings, and `sealstone positions`. */
 
 import type { Command } from "commander";
-import type { MarginMode } from "../../../client/margin/accounts.ts";
 import { orFail, sent, succeeded, withTrustOptions } from "../../../node/cli/client.ts";
 import { usageFailure } from "../../../node/command/failure.ts";
 import { choiceOf } from "../../../node/command/options.ts";
 import { print } from "../../markets/commands/options.ts";
+import type { MarginMode } from "../client/accounts.ts";
 import { ACCOUNT, accountToRead, addOwn, type Options, own, report, signerOf, subaccountIn, withAccount } from "./options.ts";
 import { describeHealth, describeNotices, describePositions, describeProven } from "./text.ts";
 

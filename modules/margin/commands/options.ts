@@ -2,13 +2,13 @@
 
 import type { Command } from "commander";
 import { type MarginClient, margin, type Receipt } from "../../../client/index.ts";
-import { MARGIN_SUBACCOUNT } from "../../../client/margin/terms.ts";
 import { clientOf, type TrustChoice } from "../../../node/cli/client.ts";
 import { nodeOption } from "../../../node/cli/node_option.ts";
 import { readSigner, resolveAccount, type SignerChoice } from "../../../node/cli/testnet_account.ts";
 import { integerOf } from "../../../node/command/options.ts";
 import type { JsonChoice } from "../../../node/command/result.ts";
 import { print, withSigner } from "../../markets/commands/options.ts";
+import { MARGIN_SUBACCOUNT } from "../client/terms.ts";
 
 export interface Options extends SignerChoice, TrustChoice, JsonChoice {
   readonly subaccount?: string;

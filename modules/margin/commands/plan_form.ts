@@ -3,9 +3,9 @@
 import { strict } from "../../../node/config/named_modules.ts";
 import { assetNumber, decimal, feedSymbol, listField, type PlanForm, percent, whole } from "../../../node/config/plan_values.ts";
 import { formatPercent, InputError, parseDecimal, parseSteps, stepOfDecimals } from "../../../types/assets/units.ts";
-import * as bounds from "../../../types/margin/contracts.ts";
 import type { Values } from "../../../types/modules/declaration.ts";
 import type { margin } from "../api.ts";
+import * as bounds from "../wire/contracts.ts";
 
 const EXAMPLE = [{ feed: "ETH/USD", quote: "USD", lot: "0.01", tick: "0.1", initialMargin: "10%", capUnits: 2_000_000 }];
 

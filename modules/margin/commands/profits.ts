@@ -1,13 +1,13 @@
 /** `sealstone margin withdrawals`, and `sealstone contract profit-wait` and `freeze-profits` (X160, X161). */
 
 import type { Command } from "commander";
-import type { WithdrawalsView } from "../../../client/margin/profits.ts";
 import { orFail, sent } from "../../../node/cli/client.ts";
 import { durationOf, formatDuration } from "../../../node/command/duration.ts";
 import { usageFailure } from "../../../node/command/failure.ts";
 import { formatTable } from "../../../node/command/result.ts";
-import { PROFIT_WAIT_SECONDS } from "../../../types/margin/contracts.ts";
 import { print } from "../../markets/commands/options.ts";
+import type { WithdrawalsView } from "../client/profits.ts";
+import { PROFIT_WAIT_SECONDS } from "../wire/contracts.ts";
 import { ACCOUNT, accountToRead, addOwn, type Options, report, signerOf } from "./options.ts";
 import { describeProfitTerms, timeOf } from "./text.ts";
 import { reportGoverned } from "./venue.ts";

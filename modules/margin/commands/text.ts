@@ -1,11 +1,11 @@
 /** The output of the margin commands. */
 
 import type { AccountAtRisk, ContractView, HealthView, OpenOrderView, PositionView, RiskView, TriggerView } from "../../../client/index.ts";
-import type { ProfitTermsView } from "../../../client/margin/profits.ts";
-import type { BackstopView, MarginNotice, ProvenPosition } from "../../../client/margin/reads.ts";
-import { bandNameOf, HEALTH_WORDS, TRIGGER_WORDS } from "../../../client/margin/views.ts";
 import { formatDuration } from "../../../node/command/duration.ts";
 import { formatTable } from "../../../node/command/result.ts";
+import type { ProfitTermsView } from "../client/profits.ts";
+import type { BackstopView, MarginNotice, ProvenPosition } from "../client/reads.ts";
+import { bandNameOf, HEALTH_WORDS, TRIGGER_WORDS } from "../client/views.ts";
 
 const NONE = "-";
 const NO_CONTRACTS = "No perpetual is listed. The venue lists one with: sealstone contract open BTC/USD --tick 0.5 --lot 0.001";

@@ -2,10 +2,10 @@
 
 import type { Command } from "commander";
 import type { ContractTerms } from "../../../client/index.ts";
-import type { Governed } from "../../../client/venue/govern.ts";
 import { sent } from "../../../node/cli/client.ts";
 import { nodeOption } from "../../../node/cli/node_option.ts";
 import { withSigner } from "../../markets/commands/options.ts";
+import type { Governed } from "../../venue/client/govern.ts";
 import { MARKET, type Options, report, signerOf } from "./options.ts";
 
 type OpenOptions = Options & ContractTerms & { readonly tick: string; readonly lot: string; readonly asset?: string };

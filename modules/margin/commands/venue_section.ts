@@ -5,12 +5,12 @@ import * as field from "../../../node/venue_file/fields.ts";
 import { at, refuse } from "../../../node/venue_file/mistakes.ts";
 import { defineSection, type SectionScope } from "../../../node/venue_file/venue.ts";
 import { formatPercent, formatSteps, formatUnits, parseCount, parseDecimal, stepOfDecimals } from "../../../types/assets/units.ts";
-import * as bounds from "../../../types/margin/contracts.ts";
 import { meantHint } from "../../../types/near.ts";
 import { quoteNamed, section as spot, unitsIn } from "../../markets/commands/venue_section.ts";
 import { section as feedsSection } from "../../oracles/commands/venue_section.ts";
 import { margin } from "../api.ts";
 import { CAPS_MAX, LOT_VALUE_MAX } from "../limits.ts";
+import * as bounds from "../wire/contracts.ts";
 
 export interface PerpetualsDetails {
   /** In a genesis their markets' numbers follow those of the spot markets, in this order. */

@@ -6,9 +6,9 @@ import { Seal } from "../../../client/dashboard/proof/seal.tsx";
 import { priceText, sizeText } from "../../../client/dashboard/units.ts";
 import { useQuery } from "../../../client/dashboard/use_query.ts";
 import { capitalized, dateText, grouped, numberText } from "../../../client/dashboard/words.ts";
-import { HEALTH_WORDS, healthViewOf, type MarginAccountId, type Output, TRIGGER_WORDS } from "../../../client/margin/views.ts";
 import { priceBeyond, SLIPPAGE_PPM } from "../../../client/market_preview.ts";
 import type { Held } from "../../markets/panel/answers.ts";
+import { HEALTH_WORDS, healthViewOf, type MarginAccountId, type Output, TRIGGER_WORDS } from "../client/views.ts";
 import { Figures, moneyIn, orDash, readWithdrawals, Table } from "./shown.tsx";
 import type { MarginAct, PositionQuestion } from "./tasks.ts";
 

@@ -7,7 +7,7 @@ import { after, whileSeen } from "../../../client/dashboard/attention.ts";
 import { useQuery } from "../../../client/dashboard/use_query.ts";
 import { dateText, grouped, numberText, shortHash, spanText } from "../../../client/dashboard/words.ts";
 import { objectOf } from "../../../client/json.ts";
-import { bandNameOf, readRisk } from "../../../client/margin/views.ts";
+import { bandNameOf, readRisk } from "../client/views.ts";
 import { Figures, type Listed, moneyIn, orDash, readAtRisk, readProfitTerms, readTotals, Table } from "./shown.tsx";
 
 interface RiskProps {

@@ -4,9 +4,9 @@ import type { ComponentChildren } from "preact";
 import type { MarketInfo, TradedAsset } from "../../../client/catalog.ts";
 import { Table as BareTable } from "../../../client/dashboard/look/table.tsx";
 import { grouped } from "../../../client/dashboard/words.ts";
-import type { ContractView, StoredContract } from "../../../client/margin/views.ts";
 import { t } from "../../../types/schema/index.ts";
 import { margin } from "../api.ts";
+import type { ContractView, StoredContract } from "../client/views.ts";
 
 export interface Listed {
   readonly market: MarketInfo;

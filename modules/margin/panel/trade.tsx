@@ -7,8 +7,6 @@ import { runTask } from "../../../client/dashboard/proof/prove.ts";
 import { useStore } from "../../../client/dashboard/store.ts";
 import { useQuery } from "../../../client/dashboard/use_query.ts";
 import { capitalized } from "../../../client/dashboard/words.ts";
-import { MARGIN_SUBACCOUNT, termsFor, triggerOf } from "../../../client/margin/terms.ts";
-import type { Output } from "../../../client/margin/views.ts";
 import { InputError } from "../../../client/units.ts";
 import { heldOf, outcomeOf, type ShownBook } from "../../markets/panel/answers.ts";
 import { FirstDeposit } from "../../markets/panel/first_deposit.tsx";
@@ -17,6 +15,8 @@ import { type Draft, type Estimate, estimateOf, outcomeText } from "../../market
 import type { Done } from "../../markets/panel/tasks.ts";
 import { AccountTitle, fieldsOf, SeedForm, Status, useActivity } from "../../markets/panel/trade.tsx";
 import { borrowTrader, restoreTrader, trader } from "../../markets/panel/trader.ts";
+import { MARGIN_SUBACCOUNT, termsFor, triggerOf } from "../client/terms.ts";
+import type { Output } from "../client/views.ts";
 import { Account } from "./account.tsx";
 import { type Listed, moneyIn, readHealth } from "./shown.tsx";
 import type { MarginAct, MarginTask } from "./tasks.ts";

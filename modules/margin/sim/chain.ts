@@ -15,10 +15,8 @@ import type { ExecutableBlock, ExecutionResult, ParsedTransaction } from "../../
 import { asciiBytes, toHex } from "../../../types/bytes.ts";
 import { FIRST_RULES_PARAMETERS, type Genesis } from "../../../types/genesis.ts";
 import { type AccountId, Epoch, Height, TimestampMs } from "../../../types/ids.ts";
-import { DEFAULT_CONTRACT_FEES, formatContractList, type ListedContract } from "../../../types/margin/contracts.ts";
 import { type Admission, DEFAULT_MARKET_FIGURES } from "../../../types/markets/markets.ts";
 import type { Values } from "../../../types/modules/declaration.ts";
-import { encodePrices, encodeReporters, type FeedPrice } from "../../../types/oracles/feeds.ts";
 import { encodeContent, type SealedEnvelope } from "../../../types/sealing/envelope.ts";
 import type { KeyId } from "../../../types/sealing/sealing.ts";
 import type { Operation } from "../../../types/transactions/transaction.ts";
@@ -29,12 +27,14 @@ import { marketsWithLimits } from "../../markets/state/index.ts";
 import { oracles } from "../../oracles/api.ts";
 import { slotsOf } from "../../oracles/sim/slots.ts";
 import { state as oraclesState } from "../../oracles/state/index.ts";
+import { encodePrices, encodeReporters, type FeedPrice } from "../../oracles/wire/feeds.ts";
 import { state as revisionState } from "../../revision/state/index.ts";
 import { venue } from "../../venue/api.ts";
 import { state as venueState } from "../../venue/state/index.ts";
 import { margin } from "../api.ts";
 import { MARGIN_LIMITS, type MarginLimits } from "../limits.ts";
 import { marginWithLimits } from "../state/index.ts";
+import { DEFAULT_CONTRACT_FEES, formatContractList, type ListedContract } from "../wire/contracts.ts";
 
 export const personOf = (name: string): AccountId => toHex<AccountId>(sha256(asciiBytes(name)));
 /** The venue's only key. It needs no announcements. */

@@ -3,12 +3,12 @@
 
 import type { Stream } from "../../../simulator/trace/streams.ts";
 import type { AccountId } from "../../../types/ids.ts";
-import { PROFIT_TERMS } from "../../../types/margin/contracts.ts";
 import { encodeMarketOperation, type MarketOperation } from "../../../types/markets/market_operation.ts";
 import { ALL_MARKETS } from "../../../types/markets/markets.ts";
 import { OPERATION_FLAG_LINKED, type Operation } from "../../../types/transactions/transaction.ts";
 import { slotsOf } from "../../oracles/sim/slots.ts";
 import { margin } from "../api.ts";
+import { PROFIT_TERMS } from "../wire/contracts.ts";
 import { GUARDIAN, personOf, type Sending, VENUE } from "./chain.ts";
 import * as amounts from "./model/amounts.ts";
 import { narrowed, withdrawableOf } from "./model/rows.ts";

@@ -1,7 +1,7 @@
 /** Random indices and block times for the comparison: calm stretches, slides, jumps, silent feeds, absurd prices and gaps. */
 
 import type { Stream } from "../../../simulator/trace/streams.ts";
-import type { FeedPrice } from "../../../types/oracles/feeds.ts";
+import type { FeedPrice } from "../../oracles/wire/feeds.ts";
 import type { Store } from "./model/store.ts";
 
 /** Where each feed begins, and to which it is drawn back. */

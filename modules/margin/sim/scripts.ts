@@ -3,18 +3,18 @@
 import type { Ledger } from "../../../ledger/ledger.ts";
 import { rowsOf, type Script, type ScriptContext, send, waitFor } from "../../../simulator/combined/script.ts";
 import { type Actor, SECOND_ASSET } from "../../../simulator/workload/genesis.ts";
-import { DEFAULT_CONTRACT_FEES } from "../../../types/margin/contracts.ts";
 import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";
-import { encodePrices } from "../../../types/oracles/feeds.ts";
 import { announcementOf } from "../../../types/venue/announcement.ts";
 import { oracles } from "../../oracles/api.ts";
 import { reportersOf } from "../../oracles/sim/reporters.ts";
 import { SCRIPTED_FEED } from "../../oracles/sim/scripts.ts";
 import { slotsOf } from "../../oracles/sim/slots.ts";
+import { encodePrices } from "../../oracles/wire/feeds.ts";
 import { venue } from "../../venue/api.ts";
 import { guardianOf } from "../../venue/sim/people.ts";
 import { asVenue } from "../../venue/sim/scripts.ts";
 import { margin } from "../api.ts";
+import { DEFAULT_CONTRACT_FEES } from "../wire/contracts.ts";
 import { FIRST_MARK, opening, UNIT } from "./traffic.ts";
 
 const asset = SECOND_ASSET;

@@ -10,12 +10,12 @@ import { sealOperations } from "../../../simulator/workload/sealed_traffic.ts";
 import type { Outcome } from "../../../simulator/workload/simulated_client.ts";
 import { compose } from "../../../simulator/workload/traffic.ts";
 import { Height } from "../../../types/ids.ts";
-import { DEFAULT_CONTRACT_FEES, formatContractList } from "../../../types/margin/contracts.ts";
 import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";
 import type { Operation } from "../../../types/transactions/transaction.ts";
 import { namesModule, startReporters } from "../../oracles/sim/reporters.ts";
 import { slotsOf } from "../../oracles/sim/slots.ts";
 import { margin } from "../api.ts";
+import { DEFAULT_CONTRACT_FEES, formatContractList } from "../wire/contracts.ts";
 import type { Id } from "./invariants.ts";
 
 export const UNIT = 100;

@@ -14,7 +14,6 @@ import type { ExecutableBlock, ExecutionResult, ParsedTransaction } from "../../
 import { asciiBytes, toHex } from "../../../types/bytes.ts";
 import { FIRST_RULES_PARAMETERS, type Genesis } from "../../../types/genesis.ts";
 import { type AccountId, Epoch, Height, TimestampMs } from "../../../types/ids.ts";
-import { formatContractList, type ListedContract } from "../../../types/margin/contracts.ts";
 import { decodeMarketEvents, type MarketEvent } from "../../../types/markets/market_event.ts";
 import { encodeMarketOperation, type MarketOperation } from "../../../types/markets/market_operation.ts";
 import { DEFAULT_MARKET_FIGURES, type Side } from "../../../types/markets/markets.ts";
@@ -22,8 +21,6 @@ import type { Layout, ModuleApi, Values } from "../../../types/modules/declarati
 import { encodeLongOperation } from "../../../types/modules/long_operation.ts";
 import { localErrorsOf } from "../../../types/modules/result_codes.ts";
 import { type PlannedModule, planOperations, planSigningBytes, type UpgradePlan } from "../../../types/modules/upgrade_plan.ts";
-import { encodePrices, encodeReporters } from "../../../types/oracles/feeds.ts";
-import { oracles } from "../../../types/oracles/oracles.ts";
 import { LATEST_RULES } from "../../../types/protocol_rules.ts";
 import type { InferShape } from "../../../types/schema/index.ts";
 import { buildTransaction, type Operation } from "../../../types/transactions/transaction.ts";
@@ -31,12 +28,15 @@ import { encodeKeys } from "../../../types/venue/announcement.ts";
 import { venue } from "../../../types/venue/venue.ts";
 import { MARKET_LIMITS, type MarketLimits } from "../../markets/limits.ts";
 import { marketsWithLimits } from "../../markets/state/index.ts";
+import { oracles } from "../../oracles/api.ts";
 import { state as oraclesState } from "../../oracles/state/index.ts";
+import { encodePrices, encodeReporters } from "../../oracles/wire/feeds.ts";
 import { state as revisionState } from "../../revision/state/index.ts";
 import { state as venueState } from "../../venue/state/index.ts";
 import { margin } from "../api.ts";
 import { MARGIN_LIMITS, type MarginLimits } from "../limits.ts";
 import { marginWithLimits } from "../state/index.ts";
+import { formatContractList, type ListedContract } from "../wire/contracts.ts";
 
 export const idOf = (name: string): AccountId => toHex(sha256(asciiBytes(`margin world: ${name}`)));
 

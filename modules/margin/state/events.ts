@@ -1,8 +1,7 @@
 /** The events that one block can have by the thousand, in word form. */
 
 import { writeInteger } from "../../../ledger/bank/amounts.ts";
-import { CLOSE_REASONS } from "../../../types/margin/margin.ts";
-import { margin } from "../api.ts";
+import { CLOSE_REASONS, margin } from "../api.ts";
 import { type Account, wordsOf } from "./records.ts";
 import type { Store } from "./store.ts";
 

@@ -2,11 +2,11 @@
 
 import type { ValuesOf } from "../../../ledger/modules/interface.ts";
 import { parseDecimal, parseSteps, stepOfDecimals } from "../../../types/assets/units.ts";
-import * as bounds from "../../../types/margin/contracts.ts";
 import { GONE_REASONS } from "../../../types/markets/market_event.ts";
 import { MARKET_STATES } from "../../../types/markets/markets.ts";
 import type { margin } from "../api.ts";
 import { CAPS_MAX, FUNDS_MAX, HELD_MAX, LOT_VALUE_MAX } from "../limits.ts";
+import * as bounds from "../wire/contracts.ts";
 import { addCash, amountOf, changeHeld } from "./bookings.ts";
 import type { Outcome } from "./context.ts";
 import { floorOf, setStatus } from "./marks.ts";

@@ -1,7 +1,7 @@
 /** The first block of a second (X41): new marks and funding (X31, X32), contracts without them (X42, X50), and what a failure of X45 or
  *  X46 takes back (X92). */
 
-import { CONTRACT_STATUSES } from "../../../types/margin/margin.ts";
+import { CONTRACT_STATUSES } from "../api.ts";
 import { EXPOSURE_MAX, GAP_MS, GRACE_MS, LOT_VALUE_MAX, MARK_MAX } from "../limits.ts";
 import { changePosition } from "./bookings.ts";
 import { advanceBreaker, tripBreaker } from "./breaker.ts";

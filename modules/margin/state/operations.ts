@@ -1,11 +1,11 @@
 /** The handlers of the operations: who may send each, and which of them are urgent (FE7). */
 
 import { decoded, type Handlers, type ValuesOf } from "../../../ledger/modules/interface.ts";
-import { WHOLE_SHARE_PPM } from "../../../types/margin/contracts.ts";
 import { MARKET_CODES } from "../../../types/markets/codes.ts";
 import { AGENT_RIGHTS } from "../../../types/markets/market_operation.ts";
 import { ALL_MARKETS } from "../../../types/markets/markets.ts";
 import { margin } from "../api.ts";
+import { WHOLE_SHARE_PPM } from "../wire/contracts.ts";
 import { closeAccount, deposit, move, ownSlotOf, setBackstop, setMode, setTopUp, withdraw } from "./accounts.ts";
 import { endTrigger } from "./bookings.ts";
 import type { MarginError, Outcome } from "./context.ts";

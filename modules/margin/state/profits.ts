@@ -2,8 +2,8 @@
  *
  *  An account has two amounts. `paidIn` can leave, and `waiting` is added to it at the account's next turn. Neither outlives a loss. */
 
-import { PROFIT_TERMS, PROFIT_WAIT_SECONDS } from "../../../types/margin/contracts.ts";
 import { LOOKS_PER_WAIT, TURN_SLOTS, WAITING_TAG } from "../limits.ts";
+import { PROFIT_TERMS, PROFIT_WAIT_SECONDS } from "../wire/contracts.ts";
 import { addPaidIn } from "./bookings.ts";
 import type { Outcome } from "./context.ts";
 import type { Account, Pool } from "./records.ts";

@@ -1,11 +1,11 @@
 /** The queries: contracts, the health of one account, and the venue's view of risk. Each looks at a bounded number of accounts. */
 
 import type { Handlers } from "../../../ledger/modules/interface.ts";
-import { DISTANCE_BANDS_PPM, LISTED_ACCOUNTS_MAX } from "../../../types/margin/contracts.ts";
-import { ACCOUNT_MODES, CONTRACT_STATUSES } from "../../../types/margin/margin.ts";
 import { MARKET_STATES } from "../../../types/markets/markets.ts";
 import type { margin } from "../api.ts";
+import { ACCOUNT_MODES, CONTRACT_STATUSES } from "../api.ts";
 import { MARK_MAX } from "../limits.ts";
+import { DISTANCE_BANDS_PPM, LISTED_ACCOUNTS_MAX } from "../wire/contracts.ts";
 import { withdrawableOf } from "./accounts.ts";
 import { offersOf, strengthUnitsOf } from "./backstops.ts";
 import { allowanceOf } from "./bookings.ts";

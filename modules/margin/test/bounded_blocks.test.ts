@@ -3,12 +3,12 @@
 
 import t from "tap";
 import { BLOCK_HOOK_WORK_MAX, gasSlot } from "../../../types/fees/work.ts";
-import { DEFAULT_GUARD_PARAMETERS } from "../../../types/guards/limits.ts";
 import { costsIn } from "../../../types/modules/costs.ts";
 import { guards } from "../../guards/api.ts";
 import { NOBODY } from "../../guards/state/context.ts";
 import { state as guardsState } from "../../guards/state/index.ts";
 import { about } from "../../guards/test/guards_world.ts";
+import { DEFAULT_GUARD_PARAMETERS } from "../../guards/wire/limits.ts";
 import { lending } from "../../lending/api.ts";
 import { MARKET_LIMITS, ORDER_END_WORK } from "../../markets/limits.ts";
 import { options } from "../../options/api.ts";

@@ -2,10 +2,10 @@
 
 import t from "tap";
 import { catalogOf, findMarket, formatPrice, parseSize } from "../../../client/catalog.ts";
-import { triggerOf } from "../../../client/margin/terms.ts";
-import { listingOf, termsOf } from "../../../client/margin/venue.ts";
-import { bandNameOf, readRisk } from "../../../client/margin/views.ts";
 import { decodeMarketOperation, encodeMarketOperation } from "../../../types/markets/market_operation.ts";
+import { triggerOf } from "../client/terms.ts";
+import { listingOf, termsOf } from "../client/venue.ts";
+import { bandNameOf, readRisk } from "../client/views.ts";
 import { describeNotices } from "../commands/text.ts";
 
 const issuer = "11".repeat(32);

@@ -1,10 +1,10 @@
 /** X162: which orders set the funding rate. X163: whom deleveraging takes first. Each case shows revision 0 too. */
 
 import t from "tap";
-import { DEFAULT_GUARD_PARAMETERS } from "../../../types/guards/limits.ts";
 import { ALL_MARKETS } from "../../../types/markets/markets.ts";
 import { state as guards } from "../../guards/state/index.ts";
 import { about } from "../../guards/test/guards_world.ts";
+import { DEFAULT_GUARD_PARAMETERS } from "../../guards/wire/limits.ts";
 import { BTC, DOLLAR, ETH, idOf, MarginWorld, op, order, type Plan, type WorldOptions } from "./margin_world.ts";
 
 const bid = (size: number, price: number, fields = {}) => order("buy", size, price, { mode: "postOnly", ...fields });

@@ -2,10 +2,10 @@
 
 import t from "tap";
 import { plannedModuleOf } from "../../../crypto/table_proof.ts";
-import { PROFIT_TERMS } from "../../../types/margin/contracts.ts";
 import { LendingWorld, release, supply } from "../../lending/sim/world.ts";
 import { OptionsWorld, optionsOp } from "../../options/test/options_world.ts";
 import { revision } from "../../revision/api.ts";
+import { PROFIT_TERMS } from "../wire/contracts.ts";
 import { BTC, DOLLAR, ETH, idOf, MarginWorld, op, USD } from "./margin_world.ts";
 
 const HOUR_MS = 3_600_000;

@@ -1,8 +1,8 @@
 /** Three attacks and accidents that a venue must survive. The crash has a file of its own. */
 
 import t from "tap";
-import { encodePrices } from "../../../types/oracles/feeds.ts";
 import { oracles } from "../../oracles/api.ts";
+import { encodePrices } from "../../oracles/wire/feeds.ts";
 import { Holdings } from "../sim/invariants.ts";
 import { marginOf } from "../sim/tables.ts";
 import { BTC, DOLLAR, MarginWorld, op, order, START_PRICE, slotsOf, USD } from "./margin_world.ts";

@@ -9,8 +9,8 @@ import { createEd25519Signer } from "../../../crypto/ed25519_sodium.ts";
 import { commandLineOf, OWN_RUNTIME, PROJECT_ROOT } from "../../../node/command/runtimes.ts";
 import { startTestnet } from "../../../scripts/entries/testnet.ts";
 import { createNativeClient } from "../../../test/support/native_client.ts";
-import { encodeReporters } from "../../../types/oracles/feeds.ts";
-import { oracles as feeds } from "../../../types/oracles/oracles.ts";
+import { oracles as feeds } from "../../oracles/api.ts";
+import { encodeReporters } from "../../oracles/wire/feeds.ts";
 
 export const FAST = { prove: false } as const;
 /** The dashboard lends the last accounts. */

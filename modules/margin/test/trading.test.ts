@@ -2,11 +2,11 @@
 
 import t from "tap";
 import { verifyTableProof } from "../../../crypto/table_proof.ts";
-import { formatContractList, parseContractList } from "../../../types/margin/contracts.ts";
 import { ALL_MARKETS } from "../../../types/markets/markets.ts";
-import { encodeReporters } from "../../../types/oracles/feeds.ts";
-import { oracles } from "../../../types/oracles/oracles.ts";
+import { oracles } from "../../oracles/api.ts";
+import { encodeReporters } from "../../oracles/wire/feeds.ts";
 import { margin } from "../api.ts";
+import { formatContractList, parseContractList } from "../wire/contracts.ts";
 import { violationsOf } from "./conservation.ts";
 import { BTC, COIN, DOLLAR, ETH, idOf, MarginWorld, op, order, SPOT, slotsOf, TRADERS, USD } from "./margin_world.ts";
 

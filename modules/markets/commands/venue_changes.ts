@@ -8,7 +8,7 @@ import { planListings, quoteAdmissionOf } from "../../../types/markets/listing.t
 import type { Admission, FeeLevel } from "../../../types/markets/markets.ts";
 import { marketsRoute } from "../../../types/markets/routes.ts";
 import { venueAnnouncementOf } from "../../../types/venue/announcement.ts";
-import { announcedAdmissionsOf } from "../../../types/venue/description.ts";
+import { announcedAdmissionsOf } from "../../venue/wire/description.ts";
 import { STATE_WORDS } from "./text.ts";
 import type { SpotDetails, SpotMarket } from "./venue_section.ts";
 

@@ -1,8 +1,8 @@
 /** What `/v1/markets` says of a contract. The module that clears it tells that through its query `contracts`, if it has one. */
 
 import type { NodeCore } from "../../../node/rpc/core.ts";
-import { options } from "../../../types/options/options.ts";
-import type { SeriesTerms } from "../../../types/options/symbols.ts";
+import type { SeriesTerms } from "../../../types/markets/series_symbols.ts";
+import { options } from "../../options/api.ts";
 
 /** The fields that such a query must have in each row. `symbol` is that of the price feed. */
 type Row = Readonly<Record<"market" | "sizeDecimals" | "takerPpm" | "makerPpm" | "rebatePpm", number>> & { readonly symbol: string };

@@ -5,7 +5,7 @@ import { ChainDatabase, openChainDatabase } from "../../../storage/indexes/chain
 import { sqliteSettings } from "../../../storage/indexes/sqlite.ts";
 import { fromHex, toHex } from "../../../types/bytes.ts";
 import type { AccountId, ChainId, Height } from "../../../types/ids.ts";
-import { PAGE_DATA_BYTES_MAX, type ServedEntry } from "../../../types/namespaces/entries_route.ts";
+import { PAGE_DATA_BYTES_MAX, type ServedEntry } from "../wire/entries_route.ts";
 
 export interface EntriesOfBlock {
   readonly height: Height;

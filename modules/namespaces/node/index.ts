@@ -5,8 +5,8 @@ import type { ModuleView, NodeModule } from "../../../node/modules/interface.ts"
 import { busy, failureResponse, notFound, type RpcFailure } from "../../../node/rpc/http/errors.ts";
 import { serve } from "../../../node/rpc/http/serve.ts";
 import { createBudget } from "../../../p2p/rate_limiter.ts";
-import { type EntriesPage, entriesRoute } from "../../../types/namespaces/entries_route.ts";
 import { namespaces } from "../api.ts";
+import { type EntriesPage, entriesRoute } from "../wire/entries_route.ts";
 import { ENTRY_FILE, type EntryRange } from "./entry_file.ts";
 import { type Recorder, startRecorder } from "./recorder.ts";
 

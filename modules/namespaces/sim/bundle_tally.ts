@@ -1,8 +1,8 @@
 /** SQ8: compares what writers have sent with what followers have seen. Each part's data names its bundle and its position there. */
 
-import type { NamespaceEntry } from "../../../client/namespaces/index.ts";
 import { asciiBytes, bytesEqual } from "../../../types/bytes.ts";
-import type { Part } from "../../../types/namespaces/parts.ts";
+import type { NamespaceEntry } from "../client/index.ts";
+import type { Part } from "../wire/parts.ts";
 import { modelBundleHash } from "./model.ts";
 
 interface Bundle {

@@ -1,8 +1,8 @@
 /** A lying node, as its clients see it: a `fetch` that passes all requests to real nodes, and changes the pages of entries from one of them. */
 
 import type { Fetch } from "../../../client/http.ts";
-import { dataHashOf, nextHeadOf } from "../../../crypto/namespace_log.ts";
-import { type EntriesPage, entriesRoute, type ServedEntry } from "../../../types/namespaces/entries_route.ts";
+import { dataHashOf, nextHeadOf } from "../crypto/namespace_log.ts";
+import { type EntriesPage, entriesRoute, type ServedEntry } from "../wire/entries_route.ts";
 
 /** Returns the changed page, or undefined if this page does not allow the lie. */
 type Lie = (page: EntriesPage & { readonly previous: string }, first: ServedEntry) => EntriesPage | undefined;

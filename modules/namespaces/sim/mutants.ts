@@ -5,7 +5,7 @@ import type { Mutant } from "../../../simulator/mutants/mutant.ts";
 const STATE = { class: "namespaces", file: "modules/namespaces/state/index.ts", scenario: "namespaces_state_sync" } as const;
 const RULES = { class: "namespaces", test: "modules/namespaces/test/rules.test.ts" } as const;
 const FOLLOW = { class: "namespaces", test: "modules/namespaces/test/follow.test.ts" } as const;
-const PAGE = { ...FOLLOW, file: "client/namespaces/page.ts", rule: "SQ3" } as const;
+const PAGE = { ...FOLLOW, file: "modules/namespaces/client/page.ts", rule: "SQ3" } as const;
 
 export const MUTANTS: readonly Mutant[] = [
   {
@@ -51,7 +51,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     ...RULES,
-    file: "types/namespaces/parts.ts",
+    file: "modules/namespaces/wire/parts.ts",
     name: "part-padding-unchecked",
     rule: "SQ5",
     find: " || bytes.subarray(dataEnd, at).some((byte) => byte !== 0)",
@@ -81,7 +81,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     ...FOLLOW,
-    file: "client/namespaces/follow.ts",
+    file: "modules/namespaces/client/follow.ts",
     name: "follower-ignores-cursor",
     rule: "SQ7",
     find: "checkCursor(page.start);",

@@ -4,9 +4,9 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { createClient } from "../../../client/modules/client.ts";
 import { ClientError } from "../../../client/modules/errors.ts";
-import { namespace } from "../../../client/namespaces/index.ts";
 import { loadBlsSuite } from "../../../node/machine/bls_suite.ts";
 import type { RealNodes } from "../../../simulator/workload/module_traffic.ts";
+import { namespace } from "../client/index.ts";
 import type { BundleTally } from "./bundle_tally.ts";
 import { createLiar, LIES } from "./liar.ts";
 import { modelHead, ZERO } from "./model.ts";

@@ -7,11 +7,10 @@ import type { ModuleTraffic, TrafficContext } from "../../../simulator/workload/
 import { sealOperations } from "../../../simulator/workload/sealed_traffic.ts";
 import type { Outcome } from "../../../simulator/workload/simulated_client.ts";
 import { compose } from "../../../simulator/workload/traffic.ts";
-import { ANYBODY } from "../../../types/namespaces/namespaces.ts";
-import { encodeParts } from "../../../types/namespaces/parts.ts";
 import { namesModule } from "../../oracles/sim/reporters.ts";
 import { slotsOf } from "../../oracles/sim/slots.ts";
-import { namespaces } from "../api.ts";
+import { ANYBODY, namespaces } from "../api.ts";
+import { encodeParts } from "../wire/parts.ts";
 import { BundleTally } from "./bundle_tally.ts";
 
 export const PARAMETERS = { deposit: 100n };

@@ -1,12 +1,11 @@
 /** The handlers of namespaces. SQ1 opening. SQ2 each part appends an entry. SQ4 a part that fails takes back those before it. */
 
-import { bundleHashOf, dataHashOf, nextHeadOf } from "../../../crypto/namespace_log.ts";
 import { decoded, implement, type ModuleContext, type ValuesOf } from "../../../ledger/modules/interface.ts";
 import { assert } from "../../../types/assert.ts";
 import { ZERO_HASH } from "../../../types/ids.ts";
-import { ANYBODY, EMPTY_HEAD } from "../../../types/namespaces/namespaces.ts";
-import { decodeParts, isName } from "../../../types/namespaces/parts.ts";
-import { namespaces } from "../api.ts";
+import { ANYBODY, EMPTY_HEAD, namespaces } from "../api.ts";
+import { bundleHashOf, dataHashOf, nextHeadOf } from "../crypto/namespace_log.ts";
+import { decodeParts, isName } from "../wire/parts.ts";
 import type { NamespaceService } from "./service.ts";
 
 type Context = ModuleContext<typeof namespaces>;

@@ -8,14 +8,13 @@ import { defineModule } from "../../../types/modules/declaration.ts";
 import { declarationFromJson, declarationToJson } from "../../../types/modules/declaration_json.ts";
 import { encodePayload } from "../../../types/modules/layout.ts";
 import { encodeLongOperation } from "../../../types/modules/long_operation.ts";
-import { ANYBODY } from "../../../types/namespaces/namespaces.ts";
-import { DATA_BYTES_MAX, decodeParts, encodeParts } from "../../../types/namespaces/parts.ts";
 import { t as schema } from "../../../types/schema/index.ts";
 import { slotsOf } from "../../oracles/sim/slots.ts";
 import { state as revisionState } from "../../revision/state/index.ts";
-import { namespaces } from "../api.ts";
+import { ANYBODY, namespaces } from "../api.ts";
 import { model, modelParts } from "../sim/model.ts";
 import { state } from "../state/index.ts";
+import { DATA_BYTES_MAX, decodeParts, encodeParts } from "../wire/parts.ts";
 
 const part = (name, data = "") => ({
   name,

@@ -2,7 +2,7 @@
 
 import type { ModuleCommands } from "../../../node/cli/commands.ts";
 import { requireRange } from "../../../node/config/plan_values.ts";
-import { DEFAULT_OPTIONS_PARAMETERS, PARAMETER_SECONDS_MAX } from "../../../types/options/series.ts";
+import { DEFAULT_OPTIONS_PARAMETERS, PARAMETER_SECONDS_MAX } from "../wire/series.ts";
 import { addOrders, addReads, addVenue } from "./series.ts";
 import { addVault } from "./vault.ts";
 

@@ -6,7 +6,7 @@ import { nodeOption } from "../../../node/cli/node_option.ts";
 import { durationOf } from "../../../node/command/duration.ts";
 import { usageFailure } from "../../../node/command/failure.ts";
 import { choiceOf } from "../../../node/command/options.ts";
-import { EXPIRY_RULE } from "../../../types/options/symbols.ts";
+import { EXPIRY_RULE } from "../../../types/markets/series_symbols.ts";
 import { ACCOUNT, addOwn, type Options, own, report, subaccountIn } from "../../margin/commands/options.ts";
 import { type OrderOptions, reportOrder, termsOf, withOrderOptions } from "../../margin/commands/trading.ts";
 import { reportGoverned } from "../../margin/commands/venue.ts";

@@ -1,9 +1,9 @@
 /** The output of the options and vault commands. */
 
 import type { ChainView, ExpiryView, Greeks, PortfolioView, SeriesView, VaultHolding, VaultView } from "../../../client/index.ts";
-import { GREEK_NAMES, greekText } from "../../../client/options/views.ts";
 import { formatTable } from "../../../node/command/result.ts";
 import { table, timeOf } from "../../margin/commands/text.ts";
+import { GREEK_NAMES, greekText } from "../client/views.ts";
 
 const NO_SERIES = "No such future or option is listed. The venue lists them with: sealstone options list BTC DATE STRIKE…";
 

@@ -7,11 +7,11 @@ import { useStore } from "../../../client/dashboard/store.ts";
 import { useCatalog } from "../../../client/dashboard/use_catalog.ts";
 import { useQuery } from "../../../client/dashboard/use_query.ts";
 import { grouped } from "../../../client/dashboard/words.ts";
-import { type ChainView, chainViewOf, type SeriesView } from "../../../client/options/views.ts";
-import { expiryNameOf, type SeriesTerms } from "../../../types/options/symbols.ts";
+import { expiryNameOf, type SeriesTerms } from "../../../types/markets/series_symbols.ts";
 import { t } from "../../../types/schema/index.ts";
 import { Figures, orDash, Table } from "../../margin/panel/shown.tsx";
 import { options } from "../api.ts";
+import { type ChainView, chainViewOf, type SeriesView } from "../client/views.ts";
 import { Trade } from "./trade.tsx";
 
 type Listed = MarketInfo & { readonly series: SeriesTerms };

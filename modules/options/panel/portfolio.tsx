@@ -6,15 +6,15 @@ import { useAnswer } from "../../../client/dashboard/explorer/use_answer.ts";
 import { priceText, sizeText } from "../../../client/dashboard/units.ts";
 import { useQuery } from "../../../client/dashboard/use_query.ts";
 import { capitalized, grouped } from "../../../client/dashboard/words.ts";
-import type { MarginAccountId } from "../../../client/margin/views.ts";
-import { GREEK_NAMES, greekText, type Output, portfolioViewOf } from "../../../client/options/views.ts";
 import type { AccountId } from "../../../types/ids.ts";
-import type { Greeks } from "../../../types/options/greeks.ts";
 import { t } from "../../../types/schema/index.ts";
+import type { MarginAccountId } from "../../margin/client/views.ts";
 import { Figures, moneyIn, Table } from "../../margin/panel/shown.tsx";
 import type { MarginAct } from "../../margin/panel/tasks.ts";
 import { heldOf } from "../../markets/panel/answers.ts";
 import { options } from "../api.ts";
+import { GREEK_NAMES, greekText, type Output, portfolioViewOf } from "../client/views.ts";
+import type { Greeks } from "../wire/greeks.ts";
 
 interface PortfolioProps {
   readonly node: string;

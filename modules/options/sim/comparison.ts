@@ -1,15 +1,15 @@
 /** Runs margin's comparison with the options module and its model added: random series, surfaces, portfolios and vaults. */
 
 import { createStream, type Stream } from "../../../simulator/trace/streams.ts";
-import { encodeSurfaces, SURFACE_POINTS, type Surface } from "../../../types/options/series.ts";
-import type { FeedPrice } from "../../../types/oracles/feeds.ts";
 import { GUARDIAN, REPORTERS, type Sending } from "../../margin/sim/chain.ts";
 import { type Comparison, compareMargin } from "../../margin/sim/comparison.ts";
 import { SERIES_BRANCHES } from "../../margin/sim/model/branches.ts";
 import { slotsOf } from "../../oracles/sim/slots.ts";
+import type { FeedPrice } from "../../oracles/wire/feeds.ts";
 import { options } from "../api.ts";
 import { OPTIONS_LIMITS, type OptionsLimits } from "../limits.ts";
 import { optionsWithLimits } from "../state/index.ts";
+import { encodeSurfaces, SURFACE_POINTS, type Surface } from "../wire/series.ts";
 import { OptionsFollower } from "./follower.ts";
 import type { Model } from "./model/store.ts";
 import { randomSending } from "./random_operations.ts";

@@ -42,7 +42,7 @@ const BUGS: readonly Omit<Mutant, "class">[] = [
   {
     name: "smile-is-stepped",
     rule: "X33",
-    file: "types/options/surface.ts",
+    file: "modules/options/wire/surface.ts",
     find: "low + ((high - low) * (x - from)) / (to - from) + 0.5",
     replace: "low + 0.5",
     what: "The volatility of a strike is that of the point below it.",

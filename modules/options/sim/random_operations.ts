@@ -4,7 +4,6 @@
 import type { Stream } from "../../../simulator/trace/streams.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";
-import { encodeStrikes, encodeWords } from "../../../types/options/series.ts";
 import { OPERATION_FLAG_LINKED, type Operation } from "../../../types/transactions/transaction.ts";
 import { margin } from "../../margin/api.ts";
 import { GUARDIAN, type Sending, VENUE } from "../../margin/sim/chain.ts";
@@ -13,6 +12,7 @@ import { largestUpTo } from "../../margin/sim/model/orders.ts";
 import type { Account, Contract } from "../../margin/sim/model/store.ts";
 import { slotsOf } from "../../oracles/sim/slots.ts";
 import { options } from "../api.ts";
+import { encodeStrikes, encodeWords } from "../wire/series.ts";
 import { type Model, termsOf, type Vault } from "./model/store.ts";
 import { isFair } from "./model/vaults.ts";
 

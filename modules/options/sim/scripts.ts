@@ -2,12 +2,12 @@
 
 import { type Script, type ScriptContext, send, waitFor } from "../../../simulator/combined/script.ts";
 import type { Actor } from "../../../simulator/workload/genesis.ts";
-import { encodeStrikes } from "../../../types/options/series.ts";
 import { contractOf } from "../../margin/sim/scripts.ts";
 import { FIRST_MARK } from "../../margin/sim/traffic.ts";
 import { slotsOf } from "../../oracles/sim/slots.ts";
 import { guardianOf, peopleOf } from "../../venue/sim/people.ts";
 import { options } from "../api.ts";
+import { encodeStrikes } from "../wire/series.ts";
 
 const DAY_MS = 86_400_000;
 

@@ -12,8 +12,6 @@ import type { Outcome } from "../../../simulator/workload/simulated_client.ts";
 import { compose } from "../../../simulator/workload/traffic.ts";
 import { Height } from "../../../types/ids.ts";
 import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";
-import { price } from "../../../types/options/black.ts";
-import { encodeStrikes, encodeSurfaces, SURFACE_POINTS, YEAR_SECONDS } from "../../../types/options/series.ts";
 import type { Operation } from "../../../types/transactions/transaction.ts";
 import { margin } from "../../margin/api.ts";
 import { FIRST_MARK, MARKET_NUMBERS, opening, UNIT } from "../../margin/sim/traffic.ts";
@@ -21,6 +19,8 @@ import { namesModule, sendingReportersOf } from "../../oracles/sim/reporters.ts"
 import { slotsOf } from "../../oracles/sim/slots.ts";
 import { peopleOf } from "../../venue/sim/index.ts";
 import { options } from "../api.ts";
+import { price } from "../wire/black.ts";
+import { encodeStrikes, encodeSurfaces, SURFACE_POINTS, YEAR_SECONDS } from "../wire/series.ts";
 
 export const PARAMETERS = { windowSeconds: 3, restSeconds: 1 };
 

@@ -3,11 +3,11 @@
  *  An option's price is convex in the forward. So between two points a sold option costs at most its chord, and a bought one is worth at
  *  least its tangents at both. That puts the portfolio's loss below two lines, one from each point, and so below their intersection. */
 
-import { normalCdf, priceAt, sqrt } from "../../../types/options/black.ts";
-import { YEAR_SECONDS } from "../../../types/options/series.ts";
-import { volatilityPpmAt } from "../../../types/options/surface.ts";
 import { PPM } from "../../margin/state/service.ts";
 import { DECAY_SECONDS } from "../limits.ts";
+import { normalCdf, priceAt, sqrt } from "../wire/black.ts";
+import { YEAR_SECONDS } from "../wire/series.ts";
+import { volatilityPpmAt } from "../wire/surface.ts";
 import { moved } from "./scenarios.ts";
 import type { Scenarios, Series, SeriesPrice } from "./series.ts";
 

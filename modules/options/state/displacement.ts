@@ -1,6 +1,5 @@
 /** X102: when few places are left, accounts that have kept little of their first 1,000 units lose theirs. */
 
-import { PORTFOLIO_UNITS_MIN } from "../../../types/options/series.ts";
 import {
   type Account,
   addCash,
@@ -12,6 +11,7 @@ import {
   equityOf,
   POSITION_WORK,
 } from "../../margin/state/service.ts";
+import { PORTFOLIO_UNITS_MIN } from "../wire/series.ts";
 import type { Parts } from "./context.ts";
 import { endRound } from "./vaults.ts";
 

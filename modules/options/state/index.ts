@@ -1,9 +1,9 @@
 /** Connects the options module to the kernel and to margin (SPEC.md). */
 
 import { decoded, implement, type ModuleState } from "../../../ledger/modules/interface.ts";
-import { PARAMETER_SECONDS_MAX } from "../../../types/options/series.ts";
 import { options } from "../api.ts";
 import { OPTIONS_LIMITS, type OptionsLimits } from "../limits.ts";
+import { PARAMETER_SECONDS_MAX } from "../wire/series.ts";
 import type { Input, OptionsContext, Outcome, Parts } from "./context.ts";
 import { list, settleExpiry } from "./listing.ts";
 import { createQueries } from "./queries.ts";

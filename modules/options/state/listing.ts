@@ -1,6 +1,8 @@
 /** X93: the venue lists series, and settles an expiry early. */
 
 import { GONE_REASONS } from "../../../types/markets/market_event.ts";
+import { type Contract, LOT_VALUE_MAX, MARK_MAX, STATUS } from "../../margin/state/service.ts";
+import { DAY_MS } from "../limits.ts";
 import {
   decodeWords,
   KEY_SERIES_DAILY,
@@ -9,9 +11,7 @@ import {
   STRIKE_BYTES,
   STRIKE_MARKS_MAX,
   TENOR_DAYS_MAX,
-} from "../../../types/options/series.ts";
-import { type Contract, LOT_VALUE_MAX, MARK_MAX, STATUS } from "../../margin/state/service.ts";
-import { DAY_MS } from "../limits.ts";
+} from "../wire/series.ts";
 import type { ExpiryKey, ExpiryRecord, Input, Outcome, Parts } from "./context.ts";
 import { putExpiry } from "./marks.ts";
 import { allSeries, type Series } from "./series.ts";

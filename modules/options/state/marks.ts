@@ -1,8 +1,8 @@
 /** X94, X95: the new marks of series, which move in the same step as those of their perpetuals, and the status of each expiry. */
 
-import { encodeWords } from "../../../types/options/series.ts";
 import { LOT_VALUE_MAX, MARK_MAX, mulDivFloor, type NewPrice, type Pool, type SeriesRules, STATUS } from "../../margin/state/service.ts";
 import { EXPOSURE_MAX, SAMPLE_SECONDS_MAX } from "../limits.ts";
+import { encodeWords } from "../wire/series.ts";
 import type { ExpiryRecord, Parts } from "./context.ts";
 import { medianSurface } from "./reports.ts";
 import {

@@ -3,9 +3,9 @@
 import type { Handlers } from "../../../ledger/modules/interface.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import { MARKET_STATES } from "../../../types/markets/markets.ts";
-import { decodeWords, LISTED_VAULTS_MAX } from "../../../types/options/series.ts";
 import { type Contract, equityOf, initialOf, maintenanceOf, mulDivFloor, type Position } from "../../margin/state/service.ts";
 import type { options } from "../api.ts";
+import { decodeWords, LISTED_VAULTS_MAX } from "../wire/series.ts";
 import type { ExpiryKey, Parts } from "./context.ts";
 import { scenarioLossesOf } from "./portfolio.ts";
 import { movePpmOf } from "./scenarios.ts";

@@ -2,8 +2,8 @@
 
 import type { Urgency } from "../../../ledger/modules/interface.ts";
 import type { AccountId } from "../../../types/ids.ts";
-import { decodeSurfaces, decodeWords, encodeWords, SURFACE_POINTS, type Surface } from "../../../types/options/series.ts";
-import { REPORT_AGE_MS_MAX } from "../../../types/oracles/feeds.ts";
+import { REPORT_AGE_MS_MAX } from "../../oracles/wire/feeds.ts";
+import { decodeSurfaces, decodeWords, encodeWords, SURFACE_POINTS, type Surface } from "../wire/series.ts";
 import type { Input, Outcome, Parts } from "./context.ts";
 
 const LOWEST_ID = "0".repeat(64) as AccountId;

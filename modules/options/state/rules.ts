@@ -3,9 +3,9 @@
 
 import type { WordTable } from "../../../ledger/modules/interface.ts";
 import { MARKET_CODES } from "../../../types/markets/codes.ts";
-import { PORTFOLIO_UNITS_MIN } from "../../../types/options/series.ts";
 import { type Account, type Contract, equityOf, LOTS_MAX, openValueOf, type SeriesRules, STATUS } from "../../margin/state/service.ts";
 import { NOTIONAL_MAX } from "../limits.ts";
+import { PORTFOLIO_UNITS_MIN } from "../wire/series.ts";
 import type { Parts } from "./context.ts";
 import { displacePoor } from "./displacement.ts";
 import { endSecond, planMoves } from "./marks.ts";

@@ -1,8 +1,8 @@
 /** X40: what one lot loses in each of the twelve scenarios. */
 
-import { ln, priceAt, sqrt } from "../../../types/options/black.ts";
 import { type Contract, PPM, type Price } from "../../margin/state/service.ts";
 import { FALL_PPM_MAX, MOVE_PPM_MIN } from "../limits.ts";
+import { ln, priceAt, sqrt } from "../wire/black.ts";
 import type { Series, SeriesPrice } from "./series.ts";
 
 /** The move of each scenario in halves of the underlying's move, and the factor of its volatility. */

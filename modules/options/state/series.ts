@@ -1,13 +1,13 @@
 /** A series as margin's store holds it, its record, and its mark (X31, X33, X34). All that memory has beyond the records follows from them. */
 
 import type { ValuesOf } from "../../../ledger/modules/interface.ts";
-import { price as blackPrice } from "../../../types/options/black.ts";
-import { decodeWords, EXPIRIES_MAX } from "../../../types/options/series.ts";
-import { volatilityPpmAt, yearsUntil } from "../../../types/options/surface.ts";
 import type { Changes } from "../../../types/revisions.ts";
 import { Contract, PPM, type Price, type SeriesRules, STATUS, wordsOf } from "../../margin/state/service.ts";
 import { options } from "../api.ts";
 import { OPTION_WEIGHT_DIVISOR } from "../limits.ts";
+import { price as blackPrice } from "../wire/black.ts";
+import { decodeWords, EXPIRIES_MAX } from "../wire/series.ts";
+import { volatilityPpmAt, yearsUntil } from "../wire/surface.ts";
 import type { ExpiryKey, ExpiryRecord, Parts } from "./context.ts";
 
 const WORD = wordsOf(options.tables.series.value);

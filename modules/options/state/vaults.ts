@@ -2,12 +2,12 @@
 
 import type { ValuesOf } from "../../../ledger/modules/interface.ts";
 import { MARKET_CODES } from "../../../types/markets/codes.ts";
-import { TENOR_DAYS_MAX, VAULT_BATCH_MS_MIN, VAULT_UNITS_MIN } from "../../../types/options/series.ts";
 import type { Account, Fill, Order, Pool } from "../../margin/state/service.ts";
 import { addCash, mulDivFloor, noteOutflow, openAccount, ownSlotOf, STATUS, takeOut, whyNotReleased } from "../../margin/state/service.ts";
 import { ORDER_FLAGS } from "../../markets/state/service.ts";
 import type { options } from "../api.ts";
 import { DAY_MS, SHARES_MAX } from "../limits.ts";
+import { TENOR_DAYS_MAX, VAULT_BATCH_MS_MIN, VAULT_UNITS_MIN } from "../wire/series.ts";
 import type { Input, Outcome, Parts } from "./context.ts";
 import type { Series } from "./series.ts";
 

@@ -1,12 +1,12 @@
 /** What users and reporters can grow, and where it ends. */
 
 import t from "tap";
-import { encodeStrikes, encodeSurfaces, LISTED_VAULTS_MAX, SURFACE_POINTS } from "../../../types/options/series.ts";
 import { encodeKeys } from "../../../types/venue/announcement.ts";
 import { venue } from "../../../types/venue/venue.ts";
 import { violationsOf } from "../../margin/test/conservation.ts";
 import { BTC, DOLLAR, idOf, order, slotsOf } from "../../margin/test/margin_world.ts";
 import { options } from "../api.ts";
+import { encodeStrikes, encodeSurfaces, LISTED_VAULTS_MAX, SURFACE_POINTS } from "../wire/series.ts";
 import { FAR_MS, listOp, OptionsWorld, optionsEventsOf, optionsOp } from "./options_world.ts";
 
 t.test("X33, MK20: only a report that would be stored is urgent", async (t) => {

@@ -3,8 +3,8 @@
 
 import t from "tap";
 import { createStream, type Stream } from "../../../simulator/trace/streams.ts";
-import { SURFACE_POINTS } from "../../../types/options/series.ts";
 import { BTC, DOLLAR, START_MS } from "../../margin/test/margin_world.ts";
+import { SURFACE_POINTS } from "../wire/series.ts";
 import { OptionsWorld } from "./options_world.ts";
 
 const HOUR_MS = 3_600_000;

@@ -3,13 +3,13 @@
 import type { Ledger } from "../../../ledger/ledger.ts";
 import type { ValuesOf } from "../../../ledger/modules/interface.ts";
 import type { Layout, Values } from "../../../types/modules/declaration.ts";
-import { encodeStrikes, encodeSurfaces, REPORT_SURFACES_MAX, SURFACE_POINTS } from "../../../types/options/series.ts";
 import type { InferShape } from "../../../types/schema/index.ts";
 import type { Outcome, Plan, WorldOptions } from "../../margin/test/margin_world.ts";
 import { activeOf, BTC, idOf, MarginWorld, REPORTERS, SPOT, START_MS, slotsOf } from "../../margin/test/margin_world.ts";
 import { options } from "../api.ts";
 import { OPTIONS_LIMITS, type OptionsLimits } from "../limits.ts";
 import { optionsWithLimits } from "../state/index.ts";
+import { encodeStrikes, encodeSurfaces, REPORT_SURFACES_MAX, SURFACE_POINTS } from "../wire/series.ts";
 
 type Operations = typeof options.operations;
 type Queries = typeof options.queries;

@@ -3,12 +3,12 @@
 
 import t from "tap";
 import { plannedModuleOf } from "../../../crypto/table_proof.ts";
-import { price } from "../../../types/options/black.ts";
-import { SURFACE_POINTS } from "../../../types/options/series.ts";
 import { margin } from "../../margin/api.ts";
 import { violationsOf } from "../../margin/test/conservation.ts";
 import { BTC, DOLLAR, ETH, idOf, op, order } from "../../margin/test/margin_world.ts";
 import { options } from "../api.ts";
+import { price } from "../wire/black.ts";
+import { SURFACE_POINTS } from "../wire/series.ts";
 import { FAR_MS, listOp, NEAR_MS, OptionsWorld, optionsEventsOf, optionsOp, PARAMETERS } from "./options_world.ts";
 
 const named = ({ events }, name) => events.filter((event) => event.name === name);

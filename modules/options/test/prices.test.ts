@@ -5,10 +5,10 @@ import { existsSync, readFileSync } from "node:fs";
 import t from "tap";
 import { blackGreeks, blackPrice, impliedVolatility } from "../../../client/index.ts";
 import { readVectors, vectorPath } from "../../../test/support/vectors.ts";
-import { fitSurface } from "../../../types/options/fit.ts";
-import { SURFACE_POINTS } from "../../../types/options/series.ts";
-import { volatilityPpmAt, yearsUntil } from "../../../types/options/surface.ts";
-import { expiryNameOf, parseExpiry } from "../../../types/options/symbols.ts";
+import { expiryNameOf, parseExpiry } from "../../../types/markets/series_symbols.ts";
+import { fitSurface } from "../wire/fit.ts";
+import { SURFACE_POINTS } from "../wire/series.ts";
+import { volatilityPpmAt, yearsUntil } from "../wire/surface.ts";
 
 const published = readVectors("black-scholes.json");
 const DERIBIT = vectorPath("markets/options-deribit.csv");

@@ -6,11 +6,11 @@ import { createServer } from "node:http";
 import { join } from "node:path";
 import t from "tap";
 import { WebSocketServer } from "ws";
-import { SURFACE_POINTS } from "../../../types/options/series.ts";
 import { sendSurfaces } from "../../oracles/commands/surfaces.ts";
 import { readReporterConfig } from "../../oracles/node/reporter/config.ts";
 import { createOptionBoard, QUOTES_PER_SOURCE_MAX } from "../../oracles/node/reporter/option_board.ts";
 import { SOURCE_TIMES } from "../../oracles/node/reporter/source.ts";
+import { SURFACE_POINTS } from "../wire/series.ts";
 
 const [symbol, expiryMs] = ["BTC/USD", Date.UTC(2026, 11, 25, 8)];
 const timeMs = expiryMs - 30 * 86_400_000;

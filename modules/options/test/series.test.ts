@@ -2,10 +2,10 @@
  *  dollar of the price. */
 
 import t from "tap";
-import { encodeSurfaces, encodeWords, SURFACE_POINTS } from "../../../types/options/series.ts";
 import { violationsOf } from "../../margin/test/conservation.ts";
 import { activeOf, BTC, DOLLAR, ETH, op, order, START_MS } from "../../margin/test/margin_world.ts";
 import { options } from "../api.ts";
+import { encodeSurfaces, encodeWords, SURFACE_POINTS } from "../wire/series.ts";
 import { FAR_MS, listOp, NEAR_MS, OptionsWorld, optionsEventsOf, optionsOp } from "./options_world.ts";
 
 const flat = (ppm) => SURFACE_POINTS.map(() => ppm);

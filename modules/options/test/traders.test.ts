@@ -10,7 +10,7 @@ import t, { type Test } from "tap";
 import { blackPrice, ClientError, options, testnetAccount } from "../../../client/index.ts";
 import { OWN_RUNTIME } from "../../../node/command/runtimes.ts";
 import { hasNoBrowser } from "../../../test/testnet/example_page.ts";
-import { expiryNameOf } from "../../../types/options/symbols.ts";
+import { expiryNameOf } from "../../../types/markets/series_symbols.ts";
 import { FAST, REPORTERS, serveVenue, until } from "../../margin/test/served_venue.ts";
 import { checkPage } from "./page_journey.ts";
 

@@ -3,16 +3,16 @@
 import type { Client } from "../../../client/index.ts";
 import { fail, unanswered } from "../../../client/modules/failures.ts";
 import type { Nodes } from "../../../client/modules/nodes.ts";
-import { options as series } from "../../../client/options/index.ts";
-import { type OraclesClient, oracles } from "../../../client/oracles/index.ts";
 import { clientOf, type TrustChoice } from "../../../node/cli/client.ts";
 import { readSigner, type SignerChoice } from "../../../node/cli/testnet_account.ts";
 import { usageFailure } from "../../../node/command/failure.ts";
 import { disableDebuggerSignal } from "../../../node/command/signals.ts";
-import { REPORT_AGE_MS_MAX } from "../../../types/oracles/feeds.ts";
-import { oracles as api } from "../../../types/oracles/oracles.ts";
 import { modulesRoute } from "../../../types/rpc/module_routes.ts";
+import { options as series } from "../../options/client/index.ts";
+import { oracles as api } from "../api.ts";
+import { type OraclesClient, oracles } from "../client/index.ts";
 import { pause } from "../node/reporter/source.ts";
+import { REPORT_AGE_MS_MAX } from "../wire/feeds.ts";
 import type { Reporting } from "./reporting.ts";
 
 export type ChainChoice = TrustChoice & SignerChoice & { readonly otherNode?: readonly string[] };

@@ -1,12 +1,12 @@
 /** `sealstone feed set`: the venue announces a new feed, or other reporters or another jump limit for one (X88). */
 
 import type { Command } from "commander";
-import { oracles } from "../../../client/oracles/index.ts";
 import { clientOf, sent, type TrustChoice, withTrustOptions } from "../../../node/cli/client.ts";
 import { fromOption, readSigner, resolveAccount, type SignerChoice } from "../../../node/cli/testnet_account.ts";
 import { integerOf } from "../../../node/command/options.ts";
 import { type JsonChoice, printResult } from "../../../node/command/result.ts";
-import { FEED_DECIMALS_MAX, REPORTERS_MAX, REPORTERS_MIN } from "../../../types/oracles/feeds.ts";
+import { oracles } from "../client/index.ts";
+import { FEED_DECIMALS_MAX, REPORTERS_MAX, REPORTERS_MIN } from "../wire/feeds.ts";
 
 type Options = TrustChoice &
   SignerChoice &

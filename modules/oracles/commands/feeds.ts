@@ -1,10 +1,10 @@
 /** `sealstone feeds`: the indices, and the reporters of one feed. */
 
 import type { Command } from "commander";
-import { type FeedView, type IndexView, oracles } from "../../../client/oracles/index.ts";
 import { clientOf, orFail, type TrustChoice, withTrustOptions } from "../../../node/cli/client.ts";
 import { usageFailure } from "../../../node/command/failure.ts";
 import { formatTable, type JsonChoice, printResult } from "../../../node/command/result.ts";
+import { type FeedView, type IndexView, oracles } from "../client/index.ts";
 
 type Options = TrustChoice & JsonChoice & { readonly prove?: true };
 

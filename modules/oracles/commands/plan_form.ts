@@ -4,8 +4,8 @@ import { strict } from "../../../node/config/named_modules.ts";
 import { accountsField, feedSymbol, listField, type PlanForm, percent, requireRange, whole } from "../../../node/config/plan_values.ts";
 import { InputError } from "../../../types/assets/units.ts";
 import type { Values } from "../../../types/modules/declaration.ts";
-import * as limits from "../../../types/oracles/feeds.ts";
 import type { oracles } from "../api.ts";
+import * as limits from "../wire/feeds.ts";
 
 const feed = strict({
   symbol: feedSymbol,

@@ -1,13 +1,13 @@
 /** X106: sends a reporter's forwards and volatilities, for the expiries that the chain lists. */
 
 import { ClientError } from "../../../client/modules/errors.ts";
-import type { OptionsClient } from "../../../client/options/index.ts";
-import type { SurfaceReport } from "../../../client/options/venue.ts";
 import { formatPercent } from "../../../client/units.ts";
 import { formatUnits } from "../../../types/assets/units.ts";
-import { expiryNameOf } from "../../../types/options/symbols.ts";
-import { PRICE_LIMIT, REPORT_AGE_MS_MAX } from "../../../types/oracles/feeds.ts";
+import { expiryNameOf } from "../../../types/markets/series_symbols.ts";
+import type { OptionsClient } from "../../options/client/index.ts";
+import type { SurfaceReport } from "../../options/client/venue.ts";
 import type { SurfaceReading } from "../node/reporter/option_board.ts";
+import { PRICE_LIMIT, REPORT_AGE_MS_MAX } from "../wire/feeds.ts";
 import { failureTextOf, type Problems, type ReportCounts, type Reporting } from "./reporting.ts";
 
 /** `decimals` has those of each feed whose options the reporter reads. */

@@ -3,10 +3,10 @@
 import { succeeded } from "../../../node/cli/client.ts";
 import * as changes from "../../../node/cli/venue_changes.ts";
 import { formatPercent } from "../../../types/assets/units.ts";
-import { margin } from "../../../types/margin/margin.ts";
-import { encodeReporters } from "../../../types/oracles/feeds.ts";
 import { announcementOf } from "../../../types/venue/announcement.ts";
+import { margin } from "../../margin/api.ts";
 import { oracles } from "../api.ts";
+import { encodeReporters } from "../wire/feeds.ts";
 import type { FeedsDetails } from "./venue_section.ts";
 
 export async function feedsOf(chain: changes.RunningChain) {

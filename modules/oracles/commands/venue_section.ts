@@ -6,9 +6,9 @@ import { at, refuse } from "../../../node/venue_file/mistakes.ts";
 import { defineSection, type VenueProgram } from "../../../node/venue_file/venue.ts";
 import { formatPercent } from "../../../types/assets/units.ts";
 import type { AccountId } from "../../../types/ids.ts";
-import * as limits from "../../../types/oracles/feeds.ts";
 import { oracles } from "../api.ts";
 import { SOURCES_MAX } from "../node/reporter/config_schema.ts";
+import * as limits from "../wire/feeds.ts";
 import { reporterFilesOf, SOURCES_FILE, sourcesSchema } from "./venue_sources.ts";
 
 export interface VenueFeed extends limits.ListedFeed {

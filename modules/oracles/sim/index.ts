@@ -2,7 +2,7 @@
 
 import type { ModuleSim } from "../../../simulator/module_sim.ts";
 import { createStream } from "../../../simulator/trace/streams.ts";
-import type { FeedPrice } from "../../../types/oracles/feeds.ts";
+import type { FeedPrice } from "../wire/feeds.ts";
 import { createFollower } from "./follower.ts";
 import { MUTANTS } from "./mutants.ts";
 import { namesModule, parametersOf, reportersOf, startReporters } from "./reporters.ts";

@@ -5,8 +5,8 @@ import { decoded, implement, type ModuleContext, type ValuesOf } from "../../../
 import { idText } from "../../../ledger/tables/record_layout.ts";
 import { toHex } from "../../../types/bytes.ts";
 import type { AccountId } from "../../../types/ids.ts";
-import { parseFeedList } from "../../../types/oracles/feeds.ts";
 import { oracles } from "../api.ts";
+import { parseFeedList } from "../wire/feeds.ts";
 
 type Context = ModuleContext<typeof oracles> & { readonly venue: { isApproved(): boolean } };
 type Change = ValuesOf<typeof oracles.operations.setFeed>;

@@ -7,8 +7,8 @@ import { type Actor, actorOf } from "../../../simulator/workload/genesis.ts";
 import type { ModuleTraffic, TrafficContext } from "../../../simulator/workload/module_traffic.ts";
 import { compose, type Traffic } from "../../../simulator/workload/traffic.ts";
 import { Height } from "../../../types/ids.ts";
-import { encodePrices, encodeReporters, type FeedPrice } from "../../../types/oracles/feeds.ts";
 import { oracles } from "../api.ts";
+import { encodePrices, encodeReporters, type FeedPrice } from "../wire/feeds.ts";
 import { slotsOf } from "./slots.ts";
 
 /** Feeds 1 and 2. */

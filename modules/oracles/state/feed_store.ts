@@ -3,8 +3,8 @@
 import type { ModuleContext, ValuesOf } from "../../../ledger/modules/interface.ts";
 import { assert } from "../../../types/assert.ts";
 import type { AccountId } from "../../../types/ids.ts";
-import * as limits from "../../../types/oracles/feeds.ts";
 import { oracles } from "../api.ts";
+import * as limits from "../wire/feeds.ts";
 import { isCounting, isOutlier, NO_INDEX, nextIndex, type Report } from "./median.ts";
 
 type Context = ModuleContext<typeof oracles>;

@@ -2,9 +2,9 @@
  *  plan sets a feed. */
 
 import { decoded, implement, type ModuleContext } from "../../../ledger/modules/interface.ts";
-import { decodePrices, isFeedSymbol, parseFeedList, REPORT_AGE_MS_MAX } from "../../../types/oracles/feeds.ts";
 import type { VenueService } from "../../venue/state/service.ts";
 import { oracles } from "../api.ts";
+import { decodePrices, isFeedSymbol, parseFeedList, REPORT_AGE_MS_MAX } from "../wire/feeds.ts";
 import { computeIndex, findChangeError, newPricesOf, reportsOf, setFeed } from "./feed_store.ts";
 import { secondOf } from "./median.ts";
 import type { OracleService } from "./service.ts";

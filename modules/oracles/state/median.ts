@@ -2,8 +2,8 @@
  *  X49 the lower median of more than two thirds of the reporters. X87 a jump waits for confirmation. */
 
 import type { ValuesOf } from "../../../ledger/modules/interface.ts";
-import { JUMP_CONFIRM_SECONDS, OUTLIER_PPM, REPORT_AGE_MS_MAX } from "../../../types/oracles/feeds.ts";
 import type { oracles } from "../api.ts";
+import { JUMP_CONFIRM_SECONDS, OUTLIER_PPM, REPORT_AGE_MS_MAX } from "../wire/feeds.ts";
 
 export type Index = ValuesOf<typeof oracles.tables.indices.value>;
 export type Report = ValuesOf<typeof oracles.tables.reports.value>;

@@ -2,11 +2,11 @@
 
 import { accountAt, openModuleChain } from "../../../ledger/modules/test_chain.ts";
 import { pairHasher } from "../../../simulator/cluster/pair_hasher.ts";
-import { encodePrices, encodeReporters } from "../../../types/oracles/feeds.ts";
 import { encodeKeys } from "../../../types/venue/announcement.ts";
 import { state as markets } from "../../markets/state/index.ts";
 import { state as venue } from "../../venue/state/index.ts";
 import { state } from "../state/index.ts";
+import { encodePrices, encodeReporters } from "../wire/feeds.ts";
 
 export const reporterId = (index) => accountAt(1 + index);
 export const reporterIds = (count) => Array.from({ length: count }, (_, index) => reporterId(index));

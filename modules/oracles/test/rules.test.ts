@@ -5,7 +5,6 @@ import t from "tap";
 import { createStream } from "../../../simulator/trace/streams.ts";
 import { vectorPath } from "../../../test/support/vectors.ts";
 import { encodeLongOperation } from "../../../types/modules/long_operation.ts";
-import { encodePrices, encodeReporters, FEEDS_MAX, PRICE_LIMIT, splitPrices } from "../../../types/oracles/feeds.ts";
 import { buildTransaction } from "../../../types/transactions/transaction.ts";
 import { announcementOf } from "../../../types/venue/announcement.ts";
 import { venue } from "../../venue/api.ts";
@@ -14,6 +13,7 @@ import { readPriceFile } from "../node/price_file.ts";
 import { createPriceBoard } from "../node/reporter/price_board.ts";
 import { model } from "../sim/model.ts";
 import { slotsOf } from "../sim/slots.ts";
+import { encodePrices, encodeReporters, FEEDS_MAX, PRICE_LIMIT, splitPrices } from "../wire/feeds.ts";
 import { openFeedChain, reporterId, reporterIds } from "./feed_chain.ts";
 
 const all = (price) => [price, price, price, price];

@@ -7,8 +7,8 @@ import { sha256 } from "../../../crypto/hashes.ts";
 import { CommandFailure, messageOf, systemCodeOf, usageFailure } from "../../../node/command/failure.ts";
 import { type JsonChoice, printResult } from "../../../node/command/result.ts";
 import { toHex } from "../../../types/bytes.ts";
-import { Refusal } from "../../../types/programs/wasm/binary.ts";
 import { prepare } from "../vm/prepare.ts";
+import { Refusal } from "../wire/wasm/binary.ts";
 import { CARGO_BUILD, CARGO_FILE, RUST_TARGET } from "./code_file.ts";
 import { compileProgram, findCompiler, INSTALL_COMPILER } from "./compiler.ts";
 

@@ -1,16 +1,16 @@
 /** `sealstone program deploy`, `upload`, `call` and `view`. */
 
 import { basename, dirname, resolve } from "node:path";
-import { type ProgramArguments, type ProgramClient, type ProgramOutput, program } from "../../../client/programs/index.ts";
 import { clientOf, orFail, sent } from "../../../node/cli/client.ts";
 import { readSigner, resolveAccount, type SignerChoice } from "../../../node/cli/testnet_account.ts";
 import { usageFailure } from "../../../node/command/failure.ts";
 import { integerOf } from "../../../node/command/options.ts";
 import { formatTable, printResult } from "../../../node/command/result.ts";
 import { toHex, tryFromHex } from "../../../types/bytes.ts";
-import { type MethodDescription, parseMethods } from "../../../types/programs/arguments.ts";
-import { FUEL_MAX, isProgramName, NAME_RULE } from "../../../types/programs/limits.ts";
+import { type ProgramArguments, type ProgramClient, type ProgramOutput, program } from "../client/index.ts";
 import { descriptionOf } from "../description.ts";
+import { type MethodDescription, parseMethods } from "../wire/arguments.ts";
+import { FUEL_MAX, isProgramName, NAME_RULE } from "../wire/limits.ts";
 import { CODE_FILE, preparedOf, readCode } from "./code_file.ts";
 import type { ReadChoice } from "./records.ts";
 

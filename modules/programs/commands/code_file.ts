@@ -2,10 +2,10 @@
 
 import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { codeHashOf } from "../../../crypto/program_ids.ts";
 import { messageOf, usageFailure } from "../../../node/command/failure.ts";
-import { adaptCode, ORIGINAL_BYTES_MAX } from "../../../types/programs/wasm/adapter.ts";
+import { codeHashOf } from "../crypto/program_ids.ts";
 import { type Prepared, prepare } from "../vm/index.ts";
+import { adaptCode, ORIGINAL_BYTES_MAX } from "../wire/wasm/adapter.ts";
 
 export const CODE_FILE = "program.wasm";
 export const CARGO_FILE = "Cargo.toml";

@@ -6,11 +6,11 @@ import { pathToFileURL } from "node:url";
 import { CommandFailure, systemCodeOf, usageFailure } from "../../../node/command/failure.ts";
 import { findPeer, installCommandOf } from "../../../node/command/peers.ts";
 import { decodeText } from "../../../node/config/text_file.ts";
-import { START_EXPORT } from "../../../types/programs/wasm/abi.ts";
-import { type Bytes, join, Reader, SECTION, signed, sized, vector, writeModule } from "../../../types/programs/wasm/binary.ts";
-import { MEMORY_BYTES } from "../../../types/programs/wasm/limits.ts";
-import { readSections, readSegment } from "../../../types/programs/wasm/module_reader.ts";
-import { OP } from "../../../types/programs/wasm/opcodes.ts";
+import { START_EXPORT } from "../wire/wasm/abi.ts";
+import { type Bytes, join, Reader, SECTION, signed, sized, vector, writeModule } from "../wire/wasm/binary.ts";
+import { MEMORY_BYTES } from "../wire/wasm/limits.ts";
+import { readSections, readSegment } from "../wire/wasm/module_reader.ts";
+import { OP } from "../wire/wasm/opcodes.ts";
 
 export const INSTALL_COMPILER = installCommandOf([{ name: "assemblyscript" }]);
 

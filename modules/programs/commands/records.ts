@@ -1,12 +1,12 @@
 /** `sealstone program show` and `list`. */
 
 import { describeUnits } from "../../../client/modules/assets.ts";
-import { program } from "../../../client/programs/index.ts";
 import { clientOf, succeeded, type TrustChoice } from "../../../node/cli/client.ts";
 import { usageFailure } from "../../../node/command/failure.ts";
 import { formatTable, type JsonChoice, printResult } from "../../../node/command/result.ts";
-import { formatFields, type MethodDescription } from "../../../types/programs/arguments.ts";
 import { programs } from "../api.ts";
+import { program } from "../client/index.ts";
+import { formatFields, type MethodDescription } from "../wire/arguments.ts";
 
 export type ReadChoice = TrustChoice & JsonChoice;
 

@@ -6,9 +6,9 @@ import type { PageProps } from "../../../client/dashboard/lazy_panel.tsx";
 import { Table } from "../../../client/dashboard/look/table.tsx";
 import { useQuery } from "../../../client/dashboard/use_query.ts";
 import { dateText, momentText, numberText, shortHash } from "../../../client/dashboard/words.ts";
-import { type MethodDescription, type NamedAsset, parseMethods } from "../../../types/programs/arguments.ts";
-import { BUCKET_FUEL, RESERVED_METHODS } from "../../../types/programs/limits.ts";
 import { t } from "../../../types/schema/index.ts";
+import { type MethodDescription, type NamedAsset, parseMethods } from "../wire/arguments.ts";
+import { BUCKET_FUEL, RESERVED_METHODS } from "../wire/limits.ts";
 import { resultText, Trial } from "./trial.tsx";
 
 const [ROWS_MAX, CALLS_MAX, EVERY_MS] = [50, 10, 1_000];

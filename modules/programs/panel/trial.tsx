@@ -5,9 +5,9 @@ import { useAnswer } from "../../../client/dashboard/explorer/use_answer.ts";
 import { numberText } from "../../../client/dashboard/words.ts";
 import { InputError } from "../../../types/assets/units.ts";
 import { toHex } from "../../../types/bytes.ts";
-import { decodeResult, encodeArguments, type MethodDescription, type NamedAsset } from "../../../types/programs/arguments.ts";
-import { OUTPUT_BYTES_MAX } from "../../../types/programs/limits.ts";
 import { t } from "../../../types/schema/index.ts";
+import { decodeResult, encodeArguments, type MethodDescription, type NamedAsset } from "../wire/arguments.ts";
+import { OUTPUT_BYTES_MAX } from "../wire/limits.ts";
 
 const VIEW = t.object({ output: t.object({ result: t.string, message: t.string, output: t.hex(OUTPUT_BYTES_MAX), fuelUsed: t.u32 }) });
 const NOBODY = "0".repeat(64);

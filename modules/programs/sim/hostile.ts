@@ -1,12 +1,12 @@
 /** Hostile programs within VM2's limits, for tests and the benchmark. Each has the one method `go`. */
 
 import { assert } from "../../../types/assert.ts";
-import { SECTION, writeModule } from "../../../types/programs/wasm/binary.ts";
-import { readModule, readSections } from "../../../types/programs/wasm/module_reader.ts";
 import { assemble } from "../vm/assembler.ts";
 import { engine } from "../vm/engine.ts";
 import { instrument } from "../vm/instrumenter.ts";
 import { type Prepared, prepare } from "../vm/prepare.ts";
+import { SECTION, writeModule } from "../wire/wasm/binary.ts";
+import { readModule, readSections } from "../wire/wasm/module_reader.ts";
 
 const times = (count: number, text: (index: number) => string): string =>
   Array.from({ length: count }, (_, index) => text(index)).join(";");

@@ -3,16 +3,16 @@
 import { Buffer } from "node:buffer";
 import type { HostingAccess } from "../../../ledger/modules/hosting.ts";
 import { concatBytes } from "../../../types/bytes.ts";
-import { margin } from "../../../types/margin/margin.ts";
 import { markets } from "../../../types/markets/declaration.ts";
 import { AGENT_RIGHTS } from "../../../types/markets/market_operation.ts";
 import { ALL_MARKETS } from "../../../types/markets/markets.ts";
 import { encodeLongOperation } from "../../../types/modules/long_operation.ts";
-import { oracles } from "../../../types/oracles/oracles.ts";
 import type { Changes } from "../../../types/revisions.ts";
 import { OPERATION_KINDS, operationToSsz, operationType } from "../../../types/transactions/transaction.ts";
+import { margin } from "../../margin/api.ts";
 import { equityOf, initialOf, type MarginService, maintenanceOf } from "../../margin/state/service.ts";
 import type { MarketsService } from "../../markets/state/service.ts";
+import { oracles } from "../../oracles/api.ts";
 import type { OracleService } from "../../oracles/state/service.ts";
 
 interface Question {

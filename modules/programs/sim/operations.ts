@@ -1,11 +1,11 @@
 /** The slots with which tests and workloads deploy and call programs. */
 
-import { codeHashOf, programIdOf } from "../../../crypto/program_ids.ts";
 import type { ValuesOf } from "../../../ledger/modules/interface.ts";
-import { PIECE_BYTES_MAX } from "../../../types/programs/limits.ts";
 import type { Operation } from "../../../types/transactions/transaction.ts";
 import { slotsOf } from "../../oracles/sim/slots.ts";
 import { programs } from "../api.ts";
+import { codeHashOf, programIdOf } from "../crypto/program_ids.ts";
+import { PIECE_BYTES_MAX } from "../wire/limits.ts";
 
 export type CallTerms = Partial<ValuesOf<typeof programs.operations.call>>;
 type Slots = readonly Operation[];

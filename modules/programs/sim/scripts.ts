@@ -1,18 +1,18 @@
 /** CM6: programs among other modules. One trades perpetuals until the guards stop it, and a keeper tries to evict another. */
 
-import { codeHashOf, programIdOf } from "../../../crypto/program_ids.ts";
 import { rowsOf, type Script, type ScriptContext, send, waitFor } from "../../../simulator/combined/script.ts";
 import { FEE_ASSET, SECOND_ASSET } from "../../../simulator/workload/genesis.ts";
 import { asciiBytes, concatBytes } from "../../../types/bytes.ts";
-import { margin } from "../../../types/margin/margin.ts";
 import { encodeMarketOperation, type MarketOperation } from "../../../types/markets/market_operation.ts";
 import { encodePayload } from "../../../types/modules/layout.ts";
 import { operationToSsz, operationType } from "../../../types/transactions/transaction.ts";
+import { margin } from "../../margin/api.ts";
 import { contractOf } from "../../margin/sim/scripts.ts";
 import { opening, UNIT } from "../../margin/sim/traffic.ts";
 import { namesModule } from "../../oracles/sim/reporters.ts";
 import { evict } from "../../rent/sim/slots.ts";
 import { programs } from "../api.ts";
+import { codeHashOf, programIdOf } from "../crypto/program_ids.ts";
 import { callOf, creationOf } from "./operations.ts";
 import { scriptCode, steps } from "./script.ts";
 import { callersOf } from "./traffic.ts";

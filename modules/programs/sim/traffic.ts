@@ -1,7 +1,6 @@
 /** A deployer and callers on a simulated chain, also on real processes. They use a vault, scripts of random host calls that often fail at
  *  their end, and mutated code. */
 
-import { programIdOf } from "../../../crypto/program_ids.ts";
 import { isCombined, type WorkloadKeys } from "../../../simulator/modules/declared.ts";
 import { createStream, type Stream } from "../../../simulator/trace/streams.ts";
 import { type Actor, actorOf, FEE_ASSET, feeOf, SECOND_ASSET } from "../../../simulator/workload/genesis.ts";
@@ -10,10 +9,10 @@ import { sealOperations } from "../../../simulator/workload/sealed_traffic.ts";
 import type { Outcome } from "../../../simulator/workload/simulated_client.ts";
 import { compose } from "../../../simulator/workload/traffic.ts";
 import { concatBytes } from "../../../types/bytes.ts";
-import { encodeDeployers } from "../../../types/programs/programs.ts";
 import { OPERATION_FLAG_LINKED, type Operation } from "../../../types/transactions/transaction.ts";
 import { namesModule } from "../../oracles/sim/reporters.ts";
-import { programs } from "../api.ts";
+import { encodeDeployers, programs } from "../api.ts";
+import { programIdOf } from "../crypto/program_ids.ts";
 import { exampleCode } from "../examples/index.ts";
 import { mutantOf } from "./hostile.ts";
 import { callOf, creationOf, installOf, uploadsOf } from "./operations.ts";

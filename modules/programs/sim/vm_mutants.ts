@@ -6,12 +6,12 @@ const TESTED = { class: "programs", test: "modules/programs/test/vm.test.ts" } a
 const INSTRUMENTER = "modules/programs/vm/instrumenter.ts";
 
 const ADAPTED = { class: "programs", test: "modules/programs/test/adapter.test.ts" } as const;
-const REWRITER = "types/programs/wasm/function_rewriter.ts";
+const REWRITER = "modules/programs/wire/wasm/function_rewriter.ts";
 
 export const VM_MUTANTS: readonly Mutant[] = [
   {
     ...ADAPTED,
-    file: "types/programs/wasm/adapter.ts",
+    file: "modules/programs/wire/wasm/adapter.ts",
     name: "accepted-code-adapted",
     rule: "VM17",
     find: "code: original, isAdapted: false",

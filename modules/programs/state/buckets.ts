@@ -1,7 +1,7 @@
 /** VM7, VM9: the fuel that a block may still burn. What it draws is counted in memory and stored at its end, because the work of a failed
  *  call was done, and a record would be rolled back with it. */
 
-import { BUCKET_FUEL, gasOfFuel } from "../../../types/programs/limits.ts";
+import { BUCKET_FUEL, gasOfFuel } from "../wire/limits.ts";
 import type { Context } from "./context.ts";
 
 type Bucket = keyof typeof BUCKET_FUEL;

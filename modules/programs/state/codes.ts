@@ -1,12 +1,12 @@
 /** VM6: code, from its upload in pieces to the instrumented form that every node keeps in memory. */
 
-import { codeHashOf } from "../../../crypto/program_ids.ts";
 import { assert } from "../../../types/assert.ts";
 import { concatBytes } from "../../../types/bytes.ts";
 import { createBoundedMap } from "../../../types/collections/bounded_map.ts";
 import type { AccountId } from "../../../types/ids.ts";
-import { CHUNK_BYTES, CODE_BYTES_MAX, CODES_MAX } from "../../../types/programs/limits.ts";
+import { codeHashOf } from "../crypto/program_ids.ts";
 import { type Prepared, prepare } from "../vm/index.ts";
+import { CHUNK_BYTES, CODE_BYTES_MAX, CODES_MAX } from "../wire/limits.ts";
 import type { Context, ErrorName, Input } from "./context.ts";
 
 type Stored = { readonly number: number; readonly size: number };

@@ -2,11 +2,11 @@
 
 import { toHex } from "../../../types/bytes.ts";
 import type { AccountId } from "../../../types/ids.ts";
-import { FUEL_MAX, FUEL_PER_GAS, gasOfFuel, RUN_EVENTS_MAX } from "../../../types/programs/limits.ts";
 import { describeCode } from "../../../types/transactions/result_codes.ts";
 import { FEE_ACCOUNT } from "../../../types/transactions/transaction.ts";
 import { programs } from "../api.ts";
 import { type Charge, type Host, type Prepared, trap } from "../vm/index.ts";
+import { FUEL_MAX, FUEL_PER_GAS, gasOfFuel, RUN_EVENTS_MAX } from "../wire/limits.ts";
 import type { Context, Instance } from "./context.ts";
 import { operatedSlotsOf, transferSlotOf } from "./slots.ts";
 import type { Topics } from "./topics.ts";

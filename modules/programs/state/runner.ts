@@ -1,11 +1,11 @@
 /** Creates and calls programs (VM6, VM7), and runs their timers (VM9). */
 
-import { programIdOf } from "../../../crypto/program_ids.ts";
 import { AssertionError } from "../../../types/assert.ts";
 import { fromHex } from "../../../types/bytes.ts";
 import type { AccountId } from "../../../types/ids.ts";
-import { EVENT_DATA_BYTES_MAX, FUEL_MAX, isProgramName, RESERVED_METHODS } from "../../../types/programs/limits.ts";
+import { programIdOf } from "../crypto/program_ids.ts";
 import { type Prepared, run } from "../vm/index.ts";
+import { EVENT_DATA_BYTES_MAX, FUEL_MAX, isProgramName, RESERVED_METHODS } from "../wire/limits.ts";
 import type { Buckets } from "./buckets.ts";
 import type { Codes } from "./codes.ts";
 import type { Context, ErrorName, Input, Instance } from "./context.ts";

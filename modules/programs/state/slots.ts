@@ -2,15 +2,15 @@
 
 import { writeHex } from "../../../types/bytes.ts";
 import type { AccountId } from "../../../types/ids.ts";
-import { margin } from "../../../types/margin/margin.ts";
 import { MARKET_OPERATION_KINDS as MARKET_KINDS } from "../../../types/markets/market_operation.ts";
 import { encodeLongOperation } from "../../../types/modules/long_operation.ts";
 import type { Changes } from "../../../types/revisions.ts";
 import { t } from "../../../types/schema/index.ts";
-import { settlement } from "../../../types/settlement/settlement.ts";
 import { HUB } from "../../../types/shards/limits.ts";
 import { shards } from "../../../types/shards/shards.ts";
 import { OPERATION_BYTES, OPERATION_KINDS, type Operation } from "../../../types/transactions/transaction.ts";
+import { margin } from "../../margin/api.ts";
+import { settlement } from "../../settlement/api.ts";
 
 const { deposit, withdraw, move, setMode, closeAccount, setTopUp, placeTrigger, cancelTrigger } = margin.operations;
 /** By 256 times the module's id plus the operation's number. */

@@ -2,15 +2,15 @@
 
 import { idWords } from "../../../ledger/tables/record_layout.ts";
 import type { AccountId } from "../../../types/ids.ts";
-import { margin } from "../../../types/margin/margin.ts";
 import { markets } from "../../../types/markets/declaration.ts";
 import { AGENT_RIGHTS } from "../../../types/markets/market_operation.ts";
 import { ALL_MARKETS } from "../../../types/markets/markets.ts";
-import { oracles } from "../../../types/oracles/oracles.ts";
 import { decodeUtf8 } from "../../../types/schema/utf8.ts";
 import { HUB } from "../../../types/shards/limits.ts";
+import { margin } from "../../margin/api.ts";
 import { type Account, equityOf, initialOf, type MarginService, maintenanceOf } from "../../margin/state/service.ts";
 import type { MarketsService } from "../../markets/state/service.ts";
+import { oracles } from "../../oracles/api.ts";
 import type { OracleService } from "../../oracles/state/service.ts";
 import type { Context } from "./context.ts";
 

@@ -2,13 +2,13 @@
 
 import fc from "fast-check";
 import t from "tap";
-import { codeHashOf } from "../../../crypto/program_ids.ts";
-import { adaptCode } from "../../../types/programs/wasm/adapter.ts";
-import { join, SECTION, sized } from "../../../types/programs/wasm/binary.ts";
-import { OPCODES } from "../../../types/programs/wasm/opcodes.ts";
+import { codeHashOf } from "../crypto/program_ids.ts";
 import { exampleCode, LISTINGS } from "../examples/index.ts";
 import { assemble } from "../vm/assembler.ts";
 import { HOST_IMPORTS, prepare } from "../vm/index.ts";
+import { adaptCode } from "../wire/wasm/adapter.ts";
+import { join, SECTION, sized } from "../wire/wasm/binary.ts";
+import { OPCODES } from "../wire/wasm/opcodes.ts";
 import { BASE, LINKED_COUNTER, linked } from "./linked.ts";
 import { openProgram } from "./memory_host.ts";
 

@@ -4,9 +4,9 @@ import fc from "fast-check";
 import t from "tap";
 import { holds } from "../../../test/support/property.ts";
 import { parseUnits } from "../../../types/assets/units.ts";
-import { decodeResult, encodeArguments, parseMethods } from "../../../types/programs/arguments.ts";
-import { keepLinesOf } from "../../../types/programs/description.ts";
 import { exampleCode, LISTINGS } from "../examples/index.ts";
+import { decodeResult, encodeArguments, parseMethods } from "../wire/arguments.ts";
+import { keepLinesOf } from "../wire/description.ts";
 import { accountOf, openProgram } from "./memory_host.ts";
 
 const ASSETS = [

@@ -1,15 +1,15 @@
 /** The examples and the guest library on the real ledger, beside oracles, markets and margin. */
 
 import t from "tap";
-import { programIdOf } from "../../../crypto/program_ids.ts";
 import { parseUnits } from "../../../types/assets/units.ts";
-import { decodeResult, encodeArguments, parseMethods } from "../../../types/programs/arguments.ts";
-import { BUCKET_FUEL } from "../../../types/programs/limits.ts";
 import { BTC, COIN, idOf, order, USD } from "../../margin/test/margin_world.ts";
+import { programIdOf } from "../crypto/program_ids.ts";
 import { descriptionOf } from "../description.ts";
 import { exampleCode } from "../examples/index.ts";
 import { mustPrepare } from "../sim/hostile.ts";
 import { callOf } from "../sim/operations.ts";
+import { decodeResult, encodeArguments, parseMethods } from "../wire/arguments.ts";
+import { BUCKET_FUEL } from "../wire/limits.ts";
 import { eventsOf, ProgramsWorld } from "./world.ts";
 
 const ASSETS = [

@@ -1,4 +1,4 @@
-/** Hostile code gets a refusal or a trap. The pinned figures must hold on Node and on Deno; scripts/bench/vm_bench.ts has the times. */
+/** Hostile code gets a refusal or a trap. The pinned figures must hold on Node and on Deno; modules/programs/bench/vm_bench.ts has the times. */
 
 import { isDeepStrictEqual } from "node:util";
 import t from "tap";

@@ -4,15 +4,14 @@ import t from "tap";
 import { accountAt, openModuleChain } from "../../../ledger/modules/test_chain.ts";
 import { NATIVE_ROUTINES } from "../../../test/support/native_routines.ts";
 import { toHex } from "../../../types/bytes.ts";
-import { CODES_MAX, RESERVED_PLACES, UPLOADS_MAX } from "../../../types/programs/limits.ts";
-import { encodeDeployers } from "../../../types/programs/programs.ts";
 import { slotsOf } from "../../oracles/sim/slots.ts";
 import { state as revisionState } from "../../revision/state/index.ts";
-import { programs } from "../api.ts";
+import { encodeDeployers, programs } from "../api.ts";
 import { programsModel } from "../sim/model.ts";
 import { creationOf, installOf, uploadsOf } from "../sim/operations.ts";
 import { state } from "../state/index.ts";
 import { assemble } from "../vm/assembler.ts";
+import { CODES_MAX, RESERVED_PLACES, UPLOADS_MAX } from "../wire/limits.ts";
 
 const PARAMETERS = { deposit: 0n, byteDeposit: 0n, cellDeposit: 0n, isOpen: true, deployers: encodeDeployers([accountAt(0)]) };
 const REVISION = { state: revisionState, parameters: { recordDeposit: 0n, recordsMax: 0 } };

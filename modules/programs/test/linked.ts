@@ -1,9 +1,9 @@
 /** Modules in the shape that Rust's linker writes by default, from the assembler's text. */
 
 import { asciiBytes } from "../../../types/bytes.ts";
-import { EXTERNAL, join, Reader, SECTION, sized, unsigned, vector, writeModule } from "../../../types/programs/wasm/binary.ts";
-import { appendEntries, readSections } from "../../../types/programs/wasm/module_reader.ts";
 import { assemble } from "../vm/assembler.ts";
+import { EXTERNAL, join, Reader, SECTION, sized, unsigned, vector, writeModule } from "../wire/wasm/binary.ts";
+import { appendEntries, readSections } from "../wire/wasm/module_reader.ts";
 
 /** Where the stack ends and the data begins. */
 export const BASE = 2 ** 20;

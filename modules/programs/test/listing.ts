@@ -1,11 +1,11 @@
 /** Compiles the guest sources, and lists code in the assembler's text. */
 
 import { basename } from "node:path";
-import { EMPTY_BLOCK, Reader } from "../../../types/programs/wasm/binary.ts";
-import { readModule, typeNameOf } from "../../../types/programs/wasm/module_reader.ts";
-import { OP } from "../../../types/programs/wasm/opcodes.ts";
 import { readGuestSource } from "../commands/author.ts";
 import { compileProgram } from "../commands/compiler.ts";
+import { EMPTY_BLOCK, Reader } from "../wire/wasm/binary.ts";
+import { readModule, typeNameOf } from "../wire/wasm/module_reader.ts";
+import { OP } from "../wire/wasm/opcodes.ts";
 
 const COLUMNS = 136;
 

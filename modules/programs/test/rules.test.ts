@@ -2,13 +2,9 @@
  *  follows most tests, and must reach the same roots. */
 
 import t from "tap";
-import { prepareCall } from "../../../client/programs/calls.ts";
-import { codeHashOf, programIdOf } from "../../../crypto/program_ids.ts";
 import { plannedModuleOf } from "../../../crypto/table_proof.ts";
 import { createStream } from "../../../simulator/trace/streams.ts";
 import { asciiBytes, concatBytes, fromHex } from "../../../types/bytes.ts";
-import { DEFAULT_GUARD_PARAMETERS } from "../../../types/guards/limits.ts";
-import { margin } from "../../../types/margin/margin.ts";
 import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";
 import { ALL_MARKETS, MARKETS_ACCOUNT } from "../../../types/markets/markets.ts";
 import { encodePayload } from "../../../types/modules/layout.ts";
@@ -16,6 +12,8 @@ import { moduleAccountOf } from "../../../types/modules/table_layout.ts";
 import { FEE_ACCOUNT, OPERATION_KINDS, operationToSsz, operationType } from "../../../types/transactions/transaction.ts";
 import { guards } from "../../guards/api.ts";
 import { state as guardsState } from "../../guards/state/index.ts";
+import { DEFAULT_GUARD_PARAMETERS } from "../../guards/wire/limits.ts";
+import { margin } from "../../margin/api.ts";
 import { activeOf, BTC, COIN, DOLLAR, idOf, order, SPOT, USD } from "../../margin/test/margin_world.ts";
 import { slotsOf } from "../../oracles/sim/slots.ts";
 import { rent } from "../../rent/api.ts";
@@ -23,6 +21,8 @@ import { state as rentState } from "../../rent/state/index.ts";
 import { shards } from "../../shards/api.ts";
 import { state as shardsState } from "../../shards/state/index.ts";
 import { programs } from "../api.ts";
+import { prepareCall } from "../client/calls.ts";
+import { codeHashOf, programIdOf } from "../crypto/program_ids.ts";
 import { exampleCode } from "../examples/index.ts";
 import { BOMBS, ENDLESS, mutantOf } from "../sim/hostile.ts";
 import { callOf, creationOf, installOf, uploadsOf } from "../sim/operations.ts";

@@ -8,13 +8,13 @@ import process from "node:process";
 import { promisify } from "node:util";
 import t from "tap";
 import { createClient, program, testnetAccount } from "../../../client/index.ts";
-import { codeHashOf } from "../../../crypto/program_ids.ts";
 import { OWN_RUNTIME, PROJECT_ROOT, scriptArgs } from "../../../node/command/runtimes.ts";
 import { blocksOf } from "../../../scripts/docs/blocks.ts";
 import { startTestnet } from "../../../scripts/entries/testnet.ts";
 import { runSealstone } from "../../../test/support/run_sealstone.ts";
-import { adaptCode } from "../../../types/programs/wasm/adapter.ts";
 import { CARGO_BUILD, RUST_TARGET } from "../commands/code_file.ts";
+import { codeHashOf } from "../crypto/program_ids.ts";
+import { adaptCode } from "../wire/wasm/adapter.ts";
 import { openProgram } from "./memory_host.ts";
 
 t.setTimeout(300_000);

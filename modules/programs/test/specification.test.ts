@@ -7,11 +7,11 @@ import { pathToFileURL } from "node:url";
 import t from "tap";
 import { findPeer } from "../../../node/command/peers.ts";
 import { vectorPath } from "../../../test/support/vectors.ts";
-import { SECTION } from "../../../types/programs/wasm/binary.ts";
-import { VM_LIMITS } from "../../../types/programs/wasm/limits.ts";
-import { readSections } from "../../../types/programs/wasm/module_reader.ts";
 import { FUEL_EXPORT, STACK_EXPORT } from "../vm/instrumenter.ts";
 import { prepare, prepareUnder } from "../vm/prepare.ts";
+import { SECTION } from "../wire/wasm/binary.ts";
+import { VM_LIMITS } from "../wire/wasm/limits.ts";
+import { readSections } from "../wire/wasm/module_reader.ts";
 
 const DIRECTORY = vectorPath("programs/webassembly");
 const FUEL = 2 ** 30;

@@ -4,13 +4,13 @@ import { createHash } from "node:crypto";
 import t from "tap";
 import { ed25519PublicKeyOf, signEd25519 } from "../../../crypto/ed25519_noble.ts";
 import { asciiBytes, fromHex, toHex } from "../../../types/bytes.ts";
-import { decodeResult, encodeArguments, parseMethods } from "../../../types/programs/arguments.ts";
-import { join, PREAMBLE, SECTION, sized, vector, writeModule } from "../../../types/programs/wasm/binary.ts";
-import { readModule } from "../../../types/programs/wasm/module_reader.ts";
 import { assemble } from "../vm/assembler.ts";
 import { engine } from "../vm/engine.ts";
 import { checkStackRoom, HOST_IMPORTS, prepare, trap } from "../vm/index.ts";
 import { hasStackRoom } from "../vm/stack_room.ts";
+import { decodeResult, encodeArguments, parseMethods } from "../wire/arguments.ts";
+import { join, PREAMBLE, SECTION, sized, vector, writeModule } from "../wire/wasm/binary.ts";
+import { readModule } from "../wire/wasm/module_reader.ts";
 import { accountOf, openProgram } from "./memory_host.ts";
 
 const method = (body, header = "") => `func go export ${header}; ${body}; end_func`;

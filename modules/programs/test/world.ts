@@ -1,13 +1,12 @@
 /** Margin's world with programs, in which alice has deployed the script program as "script". Gas costs 2 units. */
 
-import { programIdOf } from "../../../crypto/program_ids.ts";
 import { concatBytes } from "../../../types/bytes.ts";
 import type { Layout } from "../../../types/modules/declaration.ts";
-import { encodeDeployers } from "../../../types/programs/programs.ts";
 import { fees } from "../../fees/api.ts";
 import { state as feesState } from "../../fees/state/index.ts";
 import { activeOf, idOf, MarginWorld, USD } from "../../margin/test/margin_world.ts";
-import { programs } from "../api.ts";
+import { encodeDeployers, programs } from "../api.ts";
+import { programIdOf } from "../crypto/program_ids.ts";
 import { callOf, creationOf, installOf, uploadsOf } from "../sim/operations.ts";
 import { resultsOf, scriptCode } from "../sim/script.ts";
 import { state } from "../state/index.ts";

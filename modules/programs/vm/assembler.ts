@@ -17,7 +17,7 @@
  *  It checks no types and no limits, so that tests can make invalid code. It throws a SyntaxError for text that it cannot read. */
 
 import { asciiBytes } from "../../../types/bytes.ts";
-import { findHostImport, IMPORT_MEMORY, IMPORT_MODULE } from "../../../types/programs/wasm/abi.ts";
+import { findHostImport, IMPORT_MEMORY, IMPORT_MODULE } from "../wire/wasm/abi.ts";
 import {
   type Bytes,
   EMPTY_BLOCK,
@@ -32,8 +32,8 @@ import {
   VALUE_TYPE,
   vector,
   writeModule,
-} from "../../../types/programs/wasm/binary.ts";
-import { OP, OPCODES, type Opcode, PREFIX } from "../../../types/programs/wasm/opcodes.ts";
+} from "../wire/wasm/binary.ts";
+import { OP, OPCODES, type Opcode, PREFIX } from "../wire/wasm/opcodes.ts";
 
 type Words = readonly string[];
 

@@ -2,10 +2,10 @@
 
 import { sha256 } from "../../../crypto/hashes.ts";
 import { assert } from "../../../types/assert.ts";
-import { price } from "../../../types/options/black.ts";
-import { type Charge, HOST_IMPORTS, type Host, type HostImportName, Trap, trap } from "../../../types/programs/wasm/abi.ts";
-import { printable } from "../../../types/programs/wasm/binary.ts";
-import { CELL_KEY_BYTES, CELL_VALUE_BYTES, MEMORY_BYTES, VM_LIMITS } from "../../../types/programs/wasm/limits.ts";
+import { price } from "../../options/wire/black.ts";
+import { type Charge, HOST_IMPORTS, type Host, type HostImportName, Trap, trap } from "../wire/wasm/abi.ts";
+import { printable } from "../wire/wasm/binary.ts";
+import { CELL_KEY_BYTES, CELL_VALUE_BYTES, MEMORY_BYTES, VM_LIMITS } from "../wire/wasm/limits.ts";
 
 /** What a program can learn about its call. */
 export interface CallContext {

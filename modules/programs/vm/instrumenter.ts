@@ -15,11 +15,11 @@ import {
   VALUE_TYPE,
   vector,
   writeModule,
-} from "../../../types/programs/wasm/binary.ts";
-import type { FunctionBody, Instruction } from "../../../types/programs/wasm/function_reader.ts";
-import { ENTRY_FUEL, FRAME_WEIGHT, INLINING_WEIGHT_MAX, VM_LIMITS } from "../../../types/programs/wasm/limits.ts";
-import { appendEntries, type ParsedModule } from "../../../types/programs/wasm/module_reader.ts";
-import { isBulk, OP } from "../../../types/programs/wasm/opcodes.ts";
+} from "../wire/wasm/binary.ts";
+import type { FunctionBody, Instruction } from "../wire/wasm/function_reader.ts";
+import { ENTRY_FUEL, FRAME_WEIGHT, INLINING_WEIGHT_MAX, VM_LIMITS } from "../wire/wasm/limits.ts";
+import { appendEntries, type ParsedModule } from "../wire/wasm/module_reader.ts";
+import { isBulk, OP } from "../wire/wasm/opcodes.ts";
 
 /** No program can export these names. */
 export const FUEL_EXPORT = "sealstone.fuel";

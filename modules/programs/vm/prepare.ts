@@ -1,10 +1,10 @@
 /** VM1: from a user's bytes to code that the runner accepts. The result depends on the bytes alone. */
 
-import { START_EXPORT } from "../../../types/programs/wasm/abi.ts";
-import { Refusal, refuse } from "../../../types/programs/wasm/binary.ts";
-import type { Rules } from "../../../types/programs/wasm/function_reader.ts";
-import { INSTANCE_FUEL } from "../../../types/programs/wasm/limits.ts";
-import { type ParsedModule, readModule } from "../../../types/programs/wasm/module_reader.ts";
+import { START_EXPORT } from "../wire/wasm/abi.ts";
+import { Refusal, refuse } from "../wire/wasm/binary.ts";
+import type { Rules } from "../wire/wasm/function_reader.ts";
+import { INSTANCE_FUEL } from "../wire/wasm/limits.ts";
+import { type ParsedModule, readModule } from "../wire/wasm/module_reader.ts";
 import { engine } from "./engine.ts";
 import { instrument } from "./instrumenter.ts";
 

@@ -2,16 +2,8 @@
  *  nothing: after a failure that is up to its caller. */
 
 import { assert } from "../../../types/assert.ts";
-import {
-  HOST_IMPORTS,
-  type HostImportName,
-  IMPORT_MEMORY,
-  IMPORT_MODULE,
-  START_EXPORT,
-  Trap,
-  type TrapReason,
-} from "../../../types/programs/wasm/abi.ts";
-import { VM_LIMITS } from "../../../types/programs/wasm/limits.ts";
+import { HOST_IMPORTS, type HostImportName, IMPORT_MEMORY, IMPORT_MODULE, START_EXPORT, Trap, type TrapReason } from "../wire/wasm/abi.ts";
+import { VM_LIMITS } from "../wire/wasm/limits.ts";
 import { type Counter, engine } from "./engine.ts";
 import { type CallContext, createHostCalls, GuestMemory, type HostCall, type RunningCall } from "./host_calls.ts";
 import { FUEL_EXPORT, STACK_EXPORT } from "./instrumenter.ts";

@@ -1,8 +1,8 @@
 /** VM4: tests that the runtime's stack has room for the deepest call of a program. */
 
 import { assert } from "../../../types/assert.ts";
-import { IMPORT_MODULE } from "../../../types/programs/wasm/abi.ts";
-import { VM_LIMITS } from "../../../types/programs/wasm/limits.ts";
+import { IMPORT_MODULE } from "../wire/wasm/abi.ts";
+import { VM_LIMITS } from "../wire/wasm/limits.ts";
 import { assemble } from "./assembler.ts";
 import { type Counter, engine } from "./engine.ts";
 import { FUEL_EXPORT, STACK_EXPORT } from "./instrumenter.ts";

@@ -5,12 +5,12 @@ import { ClientError, orThrow } from "../../../client/modules/errors.ts";
 import { readFees } from "../../../client/modules/fee_reserve.ts";
 import type { ModuleOperation, ReadResult } from "../../../client/modules/interface.ts";
 import type { AccountId } from "../../../types/ids.ts";
-import { decodeBatch } from "../../../types/rollups/batch_bytes.ts";
-import { isCallFuel } from "../../../types/rollups/entries.ts";
-import { batchesRoute } from "../../../types/rollups/routes.ts";
-import { ROLLUP_LISTED_MAX } from "../../../types/rollups/terms.ts";
 import { rollups } from "../api.ts";
 import { ChainError, type ChainView, isTimed, type RollupChain, type RollupOperation } from "../node/offchain/chain.ts";
+import { decodeBatch } from "../wire/batch_bytes.ts";
+import { isCallFuel } from "../wire/entries.ts";
+import { batchesRoute } from "../wire/routes.ts";
+import { ROLLUP_LISTED_MAX } from "../wire/terms.ts";
 
 const READ = { what: "The rollup cannot be read" } as const;
 const READ_MS_MAX = 5_000;

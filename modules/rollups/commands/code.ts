@@ -2,17 +2,17 @@
 
 import type { Client } from "../../../client/modules/client.ts";
 import { inputError } from "../../../client/modules/errors.ts";
-import { program } from "../../../client/programs/index.ts";
-import { proveTerms } from "../../../client/rollups/connection.ts";
 import { verifyEd25519 } from "../../../crypto/ed25519_sodium.ts";
 import { usageFailure } from "../../../node/command/failure.ts";
 import type { AccountId, ChainId } from "../../../types/ids.ts";
-import { DESCRIBE_METHOD } from "../../../types/programs/arguments.ts";
-import type { RollupRecord } from "../../../types/rollups/rollups.ts";
-import { CALL_FUEL_MAX } from "../../../types/rollups/terms.ts";
 import { decodeUtf8 } from "../../../types/schema/utf8.ts";
+import { program } from "../../programs/client/index.ts";
 import { type Prepared, prepare } from "../../programs/vm/index.ts";
+import { DESCRIBE_METHOD } from "../../programs/wire/arguments.ts";
+import type { RollupRecord } from "../api.ts";
+import { proveTerms } from "../client/connection.ts";
 import { type StepResult, step } from "../replica/step.ts";
+import { CALL_FUEL_MAX } from "../wire/terms.ts";
 
 const ZEROS = "0".repeat(64);
 

@@ -2,16 +2,16 @@
 
 import { type Command, Option } from "commander";
 import { ClientError } from "../../../client/modules/errors.ts";
-import { type Rollup, type RollupArguments, rollup } from "../../../client/rollups/index.ts";
 import { clientOf, printable, sent, type TrustChoice, withTrustOptions } from "../../../node/cli/client.ts";
 import { readSigner, resolveAccount, type SignerChoice } from "../../../node/cli/testnet_account.ts";
 import { CommandFailure, usageFailure } from "../../../node/command/failure.ts";
 import { integerOf } from "../../../node/command/options.ts";
 import type { JsonChoice } from "../../../node/command/result.ts";
 import { tryFromHex } from "../../../types/bytes.ts";
-import { parseMethods } from "../../../types/programs/arguments.ts";
-import { CALL_FUEL_MAX, CALL_FUEL_MIN } from "../../../types/rollups/terms.ts";
 import { withSigner } from "../../markets/commands/options.ts";
+import { parseMethods } from "../../programs/wire/arguments.ts";
+import { type Rollup, type RollupArguments, rollup } from "../client/index.ts";
+import { CALL_FUEL_MAX, CALL_FUEL_MIN } from "../wire/terms.ts";
 import { loadRollup, methodsOf } from "./code.ts";
 
 export type Choice = TrustChoice & JsonChoice & SignerChoice;

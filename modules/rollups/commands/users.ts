@@ -2,9 +2,6 @@
 
 import type { Command } from "commander";
 import { parseId } from "../../../client/keys.ts";
-import { INBOX_FUEL, notFound } from "../../../client/rollups/connection.ts";
-import { type RollupDetails, type RollupOutput, rollup } from "../../../client/rollups/index.ts";
-import { inputOf } from "../../../client/rollups/input.ts";
 import { clientOf, orFail, printable, withTrustOptions } from "../../../node/cli/client.ts";
 import { readSigner, resolveAccount } from "../../../node/cli/testnet_account.ts";
 import { durationOf, formatDuration } from "../../../node/command/duration.ts";
@@ -12,8 +9,11 @@ import { usageFailure } from "../../../node/command/failure.ts";
 import { integerOf } from "../../../node/command/options.ts";
 import { formatTable, printResult } from "../../../node/command/result.ts";
 import { toHex } from "../../../types/bytes.ts";
-import { FUEL_PER_SECOND_MIN, ROLLUP_DEFAULTS } from "../../../types/rollups/terms.ts";
 import { readCode } from "../../programs/commands/code_file.ts";
+import { INBOX_FUEL, notFound } from "../client/connection.ts";
+import { type RollupDetails, type RollupOutput, rollup } from "../client/index.ts";
+import { inputOf } from "../client/input.ts";
+import { FUEL_PER_SECOND_MIN, ROLLUP_DEFAULTS } from "../wire/terms.ts";
 import { codeOf, methodsOf, prepared, runFirst } from "./code.ts";
 import {
   argumentsOf,

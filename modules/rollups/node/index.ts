@@ -8,12 +8,12 @@ import { busy, failureResponse, notFound, type RpcFailure } from "../../../node/
 import { serve } from "../../../node/rpc/http/serve.ts";
 import { createBudget } from "../../../p2p/rate_limiter.ts";
 import type { ModuleEvent } from "../../../types/modules/event.ts";
-import { encodeBatch } from "../../../types/rollups/batch_bytes.ts";
-import type { InboxEntry } from "../../../types/rollups/entries.ts";
-import type { RollupRecord } from "../../../types/rollups/rollups.ts";
-import { batchesRoute } from "../../../types/rollups/routes.ts";
 import type { InputOf, ResponseOf } from "../../../types/rpc/route.ts";
+import type { RollupRecord } from "../api.ts";
 import { rollups } from "../api.ts";
+import { encodeBatch } from "../wire/batch_bytes.ts";
+import type { InboxEntry } from "../wire/entries.ts";
+import { batchesRoute } from "../wire/routes.ts";
 import { BATCH_FILE, BatchFile, type BatchRow } from "./batch_file.ts";
 
 type Recorder = BlockRecorder<BatchFile>;

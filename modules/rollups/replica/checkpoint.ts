@@ -1,9 +1,9 @@
 /** OR10: a rollup's state at the end of a batch, and its bytes. */
 
-import { countBytes, countIn } from "../../../crypto/rollups/keys.ts";
-import { rootOfTree, type Tree } from "../../../crypto/rollups/tree.ts";
-import { decodeWitness, encodeTree } from "../../../crypto/rollups/witness.ts";
 import { concatBytes, fromHex, toHex } from "../../../types/bytes.ts";
+import { countBytes, countIn } from "../crypto/keys.ts";
+import { rootOfTree, type Tree } from "../crypto/tree.ts";
+import { decodeWitness, encodeTree } from "../crypto/witness.ts";
 
 /** The state after so many batches, which have had so many steps and have `taken` so many inbox entries. `timeMs` is that of the last. */
 export interface Checkpoint {

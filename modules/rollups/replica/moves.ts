@@ -3,8 +3,8 @@
 
 import type { AccountId } from "../../../types/ids.ts";
 import type { Values } from "../../../types/modules/declaration.ts";
-import type { RollupClaim, RollupDispute, RollupRecord, rollups } from "../../../types/rollups/rollups.ts";
-import { midpointOf } from "../../../types/rollups/terms.ts";
+import type { RollupClaim, RollupDispute, RollupRecord, rollups } from "../api.ts";
+import { midpointOf } from "../wire/terms.ts";
 import type { Replica } from "./replica.ts";
 
 export type OpenClaim = RollupClaim & { readonly claim: number };

@@ -3,13 +3,13 @@
  *  It keeps the trees of evenly spaced batches, and of all steps of the batches that were last asked about. A bisection narrows down, so
  *  each round replays at most what lies behind the nearest tree. */
 
-import { proveCall } from "../../../crypto/rollups/calls_root.ts";
-import { rootOfTree, type Tree } from "../../../crypto/rollups/tree.ts";
-import { encodeWitness } from "../../../crypto/rollups/witness.ts";
 import { assert } from "../../../types/assert.ts";
 import { concatBytes } from "../../../types/bytes.ts";
 import { createBoundedMap } from "../../../types/collections/bounded_map.ts";
-import { type BatchData, stepsOf } from "../../../types/rollups/entries.ts";
+import { proveCall } from "../crypto/calls_root.ts";
+import { rootOfTree, type Tree } from "../crypto/tree.ts";
+import { encodeWitness } from "../crypto/witness.ts";
+import { type BatchData, stepsOf } from "../wire/entries.ts";
 import { type Checkpoint, FIRST_CHECKPOINT } from "./checkpoint.ts";
 import { type Saved, SavedTrees } from "./saved_trees.ts";
 import { entryAt, type Machine, type StepResult, step } from "./step.ts";

@@ -1,6 +1,6 @@
 /** OR34: the earlier trees that a replica keeps, by their number of batches, within a bound on the nodes that they do not share. */
 
-import { newNodesOf, type Tree } from "../../../crypto/rollups/tree.ts";
+import { newNodesOf, type Tree } from "../crypto/tree.ts";
 
 export interface SavedLimits {
   /** How many spaced trees it keeps. */

@@ -2,16 +2,16 @@
  *  `IncompleteWitness` and failures of the host. */
 
 import { sha256 } from "../../../crypto/hashes.ts";
-import * as keys from "../../../crypto/rollups/keys.ts";
-import { hasLeaf, readTree, type Tree, writeTree } from "../../../crypto/rollups/tree.ts";
 import { asciiBytes, concatBytes, fromHex, toHex } from "../../../types/bytes.ts";
 import type { AccountId } from "../../../types/ids.ts";
-import type { BatchData, InboxEntry, RollupExit, RollupScope } from "../../../types/rollups/entries.ts";
-import { callAt, callSigningBytes, decodeCall } from "../../../types/rollups/entries.ts";
-import { CALL_KEYS_MAX, LEAF_FUEL } from "../../../types/rollups/terms.ts";
 import type { VerifyEd25519 } from "../../../types/suites.ts";
 import { OPERATION_CODES } from "../../../types/transactions/result_codes.ts";
 import { type Host, type Prepared, run, trap } from "../../programs/vm/index.ts";
+import * as keys from "../crypto/keys.ts";
+import { hasLeaf, readTree, type Tree, writeTree } from "../crypto/tree.ts";
+import type { BatchData, InboxEntry, RollupExit, RollupScope } from "../wire/entries.ts";
+import { callAt, callSigningBytes, decodeCall } from "../wire/entries.ts";
+import { CALL_KEYS_MAX, LEAF_FUEL } from "../wire/terms.ts";
 
 /** What is the same in all steps of a rollup. */
 export interface Machine extends RollupScope {

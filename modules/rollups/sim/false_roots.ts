@@ -1,9 +1,9 @@
 /** The replicas of dishonest claimants and challengers, for `nextMoves` and `nextClaim`. */
 
 import { sha256 } from "../../../crypto/hashes.ts";
-import { CALL_PROOF_BYTES } from "../../../crypto/rollups/calls_root.ts";
-import { NODE_TAGS } from "../../../crypto/rollups/tree.ts";
 import { asciiBytes, concatBytes, fromHex, toHex } from "../../../types/bytes.ts";
+import { CALL_PROOF_BYTES } from "../crypto/calls_root.ts";
+import { NODE_TAGS } from "../crypto/tree.ts";
 import type { Roots } from "../replica/moves.ts";
 
 const overriding = (replica: Roots, rootAt: Roots["rootAt"], proveStep: Roots["proveStep"]): Roots => ({

@@ -3,8 +3,8 @@
 
 import { Buffer } from "node:buffer";
 import { createHash } from "node:crypto";
-import type { InboxEntry, RollupExit, RollupScope } from "../../../types/rollups/entries.ts";
 import type { VerifyEd25519 } from "../../../types/suites.ts";
+import type { InboxEntry, RollupExit, RollupScope } from "../wire/entries.ts";
 
 type Cells = ReadonlyMap<string, Buffer>;
 type Call = Omit<InboxEntry, "fuel">;

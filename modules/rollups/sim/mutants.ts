@@ -48,7 +48,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     ...SIMULATED,
-    file: "crypto/rollups/tree.ts",
+    file: "modules/rollups/crypto/tree.ts",
     name: "pruned-subtree-reads-as-empty",
     rule: "OR5",
     find: 'throw new IncompleteWitness("the witness lacks a key that the step touches");',
@@ -57,7 +57,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     ...SIMULATED,
-    file: "types/rollups/terms.ts",
+    file: "modules/rollups/wire/terms.ts",
     name: "midpoint-off-by-one",
     rule: "OR7",
     find: "Math.floor((high - low) / 2)",
@@ -120,7 +120,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     ...TESTED,
-    file: "types/rollups/terms.ts",
+    file: "modules/rollups/wire/terms.ts",
     name: "small-batches-outrun-verifiers",
     rule: "OR2",
     find: "const BATCH_MS_MIN = 25;",

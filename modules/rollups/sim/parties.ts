@@ -1,18 +1,18 @@
 /** What the parties of a simulated rollup send, given the chain's state: a sequencer that censors and goes away, users, an honest
  *  claimant, an honest verifier, a liar, and a challenger of everybody. */
 
-import { depositsOf, nonceOf, outboxCountOf, proveExit } from "../../../crypto/rollups/keys.ts";
 import type { WorkloadKeys } from "../../../simulator/modules/declared.ts";
 import { createStream, type Stream } from "../../../simulator/trace/streams.ts";
 import { type Actor, actorOf, FEE_ASSET, SECOND_ASSET } from "../../../simulator/workload/genesis.ts";
 import { concatBytes } from "../../../types/bytes.ts";
 import type { Values } from "../../../types/modules/declaration.ts";
-import { signCall } from "../../../types/rollups/entries.ts";
-import { CALL_BYTES, CALL_FUEL_MIN } from "../../../types/rollups/terms.ts";
 import type { InferShape } from "../../../types/schema/index.ts";
 import type { rollups } from "../api.ts";
+import { depositsOf, nonceOf, outboxCountOf, proveExit } from "../crypto/keys.ts";
 import { nextClaim, nextMoves, type OpenClaim, type Roots } from "../replica/moves.ts";
 import type { Replica } from "../replica/replica.ts";
+import { signCall } from "../wire/entries.ts";
+import { CALL_BYTES, CALL_FUEL_MIN } from "../wire/terms.ts";
 import { bankInput } from "./bank_program.ts";
 import { falseRoots, frozenRoots } from "./false_roots.ts";
 

@@ -2,7 +2,6 @@
  *  the verifiers' own processes take their place. */
 
 import { sha256 } from "../../../crypto/hashes.ts";
-import { callsRootOf } from "../../../crypto/rollups/calls_root.ts";
 import type { Ledger } from "../../../ledger/ledger.ts";
 import type { TableReaders } from "../../../ledger/modules/application.ts";
 import { createStream, type Stream } from "../../../simulator/trace/streams.ts";
@@ -12,15 +11,16 @@ import { compose } from "../../../simulator/workload/traffic.ts";
 import { assert } from "../../../types/assert.ts";
 import { toHex } from "../../../types/bytes.ts";
 import { Height } from "../../../types/ids.ts";
-import { programs } from "../../../types/programs/programs.ts";
-import type { InboxEntry } from "../../../types/rollups/entries.ts";
-import { CALL_FUEL_MIN, FUEL_PER_SECOND_MIN, freeLeavesOf } from "../../../types/rollups/terms.ts";
 import type { Operation } from "../../../types/transactions/transaction.ts";
 import { namesModule } from "../../oracles/sim/reporters.ts";
 import { slotsOf } from "../../oracles/sim/slots.ts";
+import { programs } from "../../programs/api.ts";
 import { prepare } from "../../programs/vm/index.ts";
 import { rollups } from "../api.ts";
+import { callsRootOf } from "../crypto/calls_root.ts";
 import { Replica } from "../replica/replica.ts";
+import type { InboxEntry } from "../wire/entries.ts";
+import { CALL_FUEL_MIN, FUEL_PER_SECOND_MIN, freeLeavesOf } from "../wire/terms.ts";
 import { bankCode } from "./bank_program.ts";
 import { encodeHonest } from "./follower.ts";
 import { type Cast, castOf, Parties, type View } from "./parties.ts";

@@ -1,10 +1,10 @@
 /** OR1 creating a rollup, OR2 batches, and OR3 the inbox. */
 
-import { callsRootOf } from "../../../crypto/rollups/calls_root.ts";
-import { inboxHashAfter } from "../../../crypto/rollups/inbox_hash.ts";
 import { ZERO_HASH } from "../../../types/ids.ts";
-import { callAt, declaredFuelOf, type InboxEntry, isCallable, isCallFuel } from "../../../types/rollups/entries.ts";
-import type { RollupRecord } from "../../../types/rollups/rollups.ts";
+import type { RollupRecord } from "../api.ts";
+import { callsRootOf } from "../crypto/calls_root.ts";
+import { inboxHashAfter } from "../crypto/inbox_hash.ts";
+import { callAt, declaredFuelOf, type InboxEntry, isCallable, isCallFuel } from "../wire/entries.ts";
 import {
   BATCH_ENTRIES_MAX,
   CALL_BYTES,
@@ -15,7 +15,7 @@ import {
   fuelDrawnBy,
   inboxFeeOf,
   stakeOf,
-} from "../../../types/rollups/terms.ts";
+} from "../wire/terms.ts";
 import { type Context, type Input, nowOf, takeFee } from "./context.ts";
 
 const NOTHING_YET = {

@@ -1,6 +1,6 @@
 /** OR6 claims and their confirmation, and OR10 the freeing of records that no claim can need. */
 
-import type { RollupRecord } from "../../../types/rollups/rollups.ts";
+import type { RollupRecord } from "../api.ts";
 import { type Context, entriesFrom, type Input, nowOf, payStake, takeStake } from "./context.ts";
 
 /** In one block, of all rollups together. */

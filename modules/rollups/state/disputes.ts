@@ -1,13 +1,13 @@
 /** OR7 bisection with chess clocks, and OR8 the one step that ends it. OR12: a move that names another step than the due one is refused. */
 
-import { CALL_PROOF_BYTES, provenCall } from "../../../crypto/rollups/calls_root.ts";
-import { IncompleteWitness, rootOfTree } from "../../../crypto/rollups/tree.ts";
-import { decodeWitness } from "../../../crypto/rollups/witness.ts";
 import { assert } from "../../../types/assert.ts";
 import { type ChainId, ZERO_HASH } from "../../../types/ids.ts";
-import type { BatchRecord, DisputeKey, RollupClaim, RollupDispute, RollupRecord } from "../../../types/rollups/rollups.ts";
-import { freeLeavesOf, midpointOf, stakeOf } from "../../../types/rollups/terms.ts";
+import type { BatchRecord, DisputeKey, RollupClaim, RollupDispute, RollupRecord } from "../api.ts";
+import { CALL_PROOF_BYTES, provenCall } from "../crypto/calls_root.ts";
+import { IncompleteWitness, rootOfTree } from "../crypto/tree.ts";
+import { decodeWitness } from "../crypto/witness.ts";
 import { type Entry, type Machine, step } from "../replica/step.ts";
+import { freeLeavesOf, midpointOf, stakeOf } from "../wire/terms.ts";
 import { removeClaim } from "./claims.ts";
 import { addTotals, type Context, type Input, nowOf, payStake, takeStake } from "./context.ts";
 

@@ -1,7 +1,7 @@
 /** OR9: an outbox entry under the final root is paid once, from its rollup's own escrow (OR1). */
 
-import { provenExit } from "../../../crypto/rollups/keys.ts";
-import { EXITS_PER_PAGE } from "../../../types/rollups/terms.ts";
+import { provenExit } from "../crypto/keys.ts";
+import { EXITS_PER_PAGE } from "../wire/terms.ts";
 import { type Context, type Input, takeFee } from "./context.ts";
 
 /** OR17: decoding and hashing a witness. */

@@ -1,7 +1,7 @@
 /** MK50: the module holds the escrows, the bond of each claim, the stake of each dispute, its debts, and what it has burnt. */
 
 import { type Funds, rowsOf } from "../../../ledger/modules/funds.ts";
-import { stakeOf } from "../../../types/rollups/terms.ts";
+import { stakeOf } from "../wire/terms.ts";
 import { type Context, totalsOf } from "./context.ts";
 
 export function fundsOf(context: Context): Funds {

@@ -2,9 +2,9 @@
 
 import { decoded, decodedUrgency, implement, type Urgency } from "../../../ledger/modules/interface.ts";
 import { advanceDisputeTime } from "../../../types/modules/dispute_time.ts";
-import type { DisputeKey } from "../../../types/rollups/rollups.ts";
-import { ROLLUP_RECORDS_MAX, stakeOf } from "../../../types/rollups/terms.ts";
+import type { DisputeKey } from "../api.ts";
 import { rollups } from "../api.ts";
+import { ROLLUP_RECORDS_MAX, stakeOf } from "../wire/terms.ts";
 import { create, post, send } from "./batches.ts";
 import { claim, confirm, freeRecords } from "./claims.ts";
 import { type Context, collect } from "./context.ts";

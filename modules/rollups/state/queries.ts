@@ -2,9 +2,8 @@
 
 import type { Handlers } from "../../../ledger/modules/interface.ts";
 import { type AccountId, ZERO_HASH } from "../../../types/ids.ts";
-import type { DisputeKey } from "../../../types/rollups/rollups.ts";
-import { BATCH_ENTRIES_MAX, ROLLUP_LISTED_MAX } from "../../../types/rollups/terms.ts";
-import type { rollups } from "../api.ts";
+import type { DisputeKey, rollups } from "../api.ts";
+import { BATCH_ENTRIES_MAX, ROLLUP_LISTED_MAX } from "../wire/terms.ts";
 import { fuelAt, isOverdue } from "./batches.ts";
 import { type Context, entriesFrom, nowOf, totalsOf } from "./context.ts";
 import { isPaid } from "./exits.ts";

@@ -1,7 +1,7 @@
 /** A sequencer whose chain takes batches more slowly than calls arrive, and parties that lack room or money. */
 
 import t from "tap";
-import { nonceOf } from "../../../crypto/rollups/keys.ts";
+import { nonceOf } from "../crypto/keys.ts";
 import { NOTHING, Party, signer, TERMS, Venue } from "./parties.ts";
 import { ann, bob, replayed, until } from "./steps.ts";
 

@@ -3,12 +3,12 @@
 
 import t from "tap";
 import { verifyEd25519 } from "../../../crypto/ed25519_sodium.ts";
-import { rootOfTree } from "../../../crypto/rollups/tree.ts";
 import { createStream } from "../../../simulator/trace/streams.ts";
 import { concatBytes, fromHex } from "../../../types/bytes.ts";
-import { HOST_IMPORTS } from "../../../types/programs/wasm/abi.ts";
 import { assemble } from "../../programs/vm/assembler.ts";
+import { HOST_IMPORTS } from "../../programs/wire/wasm/abi.ts";
 import { runFirst } from "../commands/code.ts";
+import { rootOfTree } from "../crypto/tree.ts";
 import { nextMoves } from "../replica/moves.ts";
 import { falseRoots } from "../sim/false_roots.ts";
 import { FUEL, NOTHING, Party, TERMS, Venue } from "./parties.ts";

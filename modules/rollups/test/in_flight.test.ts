@@ -1,8 +1,8 @@
 /** Sequencers and verifiers whose transactions get their results late, out of order or never. */
 
 import t from "tap";
-import { nonceOf } from "../../../crypto/rollups/keys.ts";
 import { concatBytes } from "../../../types/bytes.ts";
+import { nonceOf } from "../crypto/keys.ts";
 import { ChainError } from "../node/offchain/chain.ts";
 import { createSequencerApp } from "../node/offchain/server.ts";
 import { NOTHING, Party, Venue } from "./parties.ts";

@@ -4,15 +4,15 @@ import t from "tap";
 import { sha256 } from "../../../crypto/hashes.ts";
 import { accountAt } from "../../../ledger/modules/test_chain.ts";
 import { toHex } from "../../../types/bytes.ts";
-import { encodeDeployers, programs } from "../../../types/programs/programs.ts";
-import { CALL_FUEL_MAX, FREE_LEAVES, freeLeavesOf, ROLLUP_RECORDS_MAX } from "../../../types/rollups/terms.ts";
 import { slotsOf } from "../../oracles/sim/slots.ts";
+import { encodeDeployers, programs } from "../../programs/api.ts";
 import { assemble } from "../../programs/vm/assembler.ts";
 import { prepare } from "../../programs/vm/index.ts";
 import { rollups } from "../api.ts";
 import { Replica } from "../replica/replica.ts";
 import { bankInput } from "../sim/bank_program.ts";
 import { state } from "../state/index.ts";
+import { CALL_FUEL_MAX, FREE_LEAVES, freeLeavesOf, ROLLUP_RECORDS_MAX } from "../wire/terms.ts";
 import { ASSET, FUEL, NOTHING, signer, TERMS, World } from "./world.ts";
 
 const revision = { recordDeposit: 1n, recordsMax: 0 };

@@ -2,19 +2,19 @@
 
 import t from "tap";
 import { verifyEd25519 } from "../../../crypto/ed25519_sodium.ts";
-import { nonceOf } from "../../../crypto/rollups/keys.ts";
-import { writeTree } from "../../../crypto/rollups/tree.ts";
 import { FaultyDisk } from "../../../simulator/cluster/faulty_files.ts";
 import { bytesEqual, fromHex } from "../../../types/bytes.ts";
 import { ZERO_HASH } from "../../../types/ids.ts";
-import { callAt } from "../../../types/rollups/entries.ts";
-import { receiptSigningBytes } from "../../../types/rollups/receipts.ts";
+import { nonceOf } from "../crypto/keys.ts";
+import { writeTree } from "../crypto/tree.ts";
 import { RecordFile } from "../node/offchain/record_file.ts";
 import { decodeExport, encodeExport, ReplicaStore } from "../node/offchain/replica_store.ts";
 import { createSequencerApp } from "../node/offchain/server.ts";
 import { nextClaim } from "../replica/moves.ts";
 import { Replica } from "../replica/replica.ts";
 import { falseRoots } from "../sim/false_roots.ts";
+import { callAt } from "../wire/entries.ts";
+import { receiptSigningBytes } from "../wire/receipts.ts";
 import { FUEL, moveInput, NOTHING, Party, sharesInput, signer, TERMS, Venue } from "./parties.ts";
 import { ann, bob, claimFalsely, makeMoves, postedVenue, replayed, until } from "./steps.ts";
 

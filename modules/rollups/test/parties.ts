@@ -3,18 +3,16 @@
 
 import { createEd25519Signer, ed25519PublicKeyOf, verifyEd25519 } from "../../../crypto/ed25519_sodium.ts";
 import { sha256 } from "../../../crypto/hashes.ts";
-import { amountBytes } from "../../../crypto/rollups/keys.ts";
 import { openModuleChain } from "../../../ledger/modules/test_chain.ts";
 import { FaultyDisk } from "../../../simulator/cluster/faulty_files.ts";
 import { hookFiles } from "../../../storage/files/files.ts";
 import { NATIVE_ROUTINES } from "../../../test/support/native_routines.ts";
 import { asciiBytes, concatBytes, fromHex, toHex } from "../../../types/bytes.ts";
-import { decodeBatch } from "../../../types/rollups/batch_bytes.ts";
-import { signCall } from "../../../types/rollups/entries.ts";
 import { exampleCode } from "../../programs/examples/index.ts";
 import { installOf, uploadsOf } from "../../programs/sim/operations.ts";
 import { state as programsState } from "../../programs/state/index.ts";
 import { prepare } from "../../programs/vm/index.ts";
+import { amountBytes } from "../crypto/keys.ts";
 import { batchesOf } from "../node/index.ts";
 import { ChainError } from "../node/offchain/chain.ts";
 import { Exit } from "../node/offchain/exit.ts";
@@ -22,6 +20,8 @@ import { Follower } from "../node/offchain/follower.ts";
 import { Sequencer } from "../node/offchain/sequencer.ts";
 import { Verifier } from "../node/offchain/verifier.ts";
 import { state } from "../state/index.ts";
+import { decodeBatch } from "../wire/batch_bytes.ts";
+import { signCall } from "../wire/entries.ts";
 
 export const NOTHING = new Uint8Array();
 export const [FUEL, SHARES] = [150_000, 1_000_000n];

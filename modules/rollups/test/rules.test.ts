@@ -1,16 +1,16 @@
 /** Rollups on the real ledger. The world also checks every block against the models (OR14). */
 
 import t from "tap";
-import { CALL_PROOF_BYTES } from "../../../crypto/rollups/calls_root.ts";
-import { isInboxOf } from "../../../crypto/rollups/inbox_hash.ts";
-import { cellKey, exitBytes, outboxKey, proveExit } from "../../../crypto/rollups/keys.ts";
-import { readTree, rootOfTree, writeTree } from "../../../crypto/rollups/tree.ts";
-import { encodeTree } from "../../../crypto/rollups/witness.ts";
 import { operation } from "../../../simulator/workload/traffic.ts";
 import { concatBytes, toHex } from "../../../types/bytes.ts";
 import { buildTransaction } from "../../../types/transactions/transaction.ts";
 import { slotsOf } from "../../oracles/sim/slots.ts";
 import { rollups } from "../api.ts";
+import { CALL_PROOF_BYTES } from "../crypto/calls_root.ts";
+import { isInboxOf } from "../crypto/inbox_hash.ts";
+import { cellKey, exitBytes, outboxKey, proveExit } from "../crypto/keys.ts";
+import { readTree, rootOfTree, writeTree } from "../crypto/tree.ts";
+import { encodeTree } from "../crypto/witness.ts";
 import { isFinalRootTrue, nextClaim } from "../replica/moves.ts";
 import { step } from "../replica/step.ts";
 import { bankInput } from "../sim/bank_program.ts";

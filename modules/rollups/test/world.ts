@@ -2,23 +2,23 @@
 
 import { ed25519PublicKeyOf, signEd25519, verifyEd25519 } from "../../../crypto/ed25519_sodium.ts";
 import { sha256 } from "../../../crypto/hashes.ts";
-import { nonceOf, proveExit } from "../../../crypto/rollups/keys.ts";
 import { openModuleChain } from "../../../ledger/modules/test_chain.ts";
 import { NATIVE_ROUTINES } from "../../../test/support/native_routines.ts";
 import { asciiBytes, concatBytes, toHex } from "../../../types/bytes.ts";
-import { programs } from "../../../types/programs/programs.ts";
-import { signCall } from "../../../types/rollups/entries.ts";
-import { FREE_LEAVES } from "../../../types/rollups/terms.ts";
 import { slotsOf } from "../../oracles/sim/slots.ts";
+import { programs } from "../../programs/api.ts";
 import { state as programsState } from "../../programs/state/index.ts";
 import { prepare } from "../../programs/vm/index.ts";
 import { state as revisionState } from "../../revision/state/index.ts";
 import { rollups } from "../api.ts";
+import { nonceOf, proveExit } from "../crypto/keys.ts";
 import { nextClaim, nextMoves } from "../replica/moves.ts";
 import { Replica } from "../replica/replica.ts";
 import { bankCode } from "../sim/bank_program.ts";
 import { encodeHonest, RollupFollower } from "../sim/follower.ts";
 import { state } from "../state/index.ts";
+import { signCall } from "../wire/entries.ts";
+import { FREE_LEAVES } from "../wire/terms.ts";
 
 export const ASSET = 1;
 export const FUEL = 50_000;

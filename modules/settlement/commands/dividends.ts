@@ -1,11 +1,11 @@
 /** `sealstone dividend` and `dividends` (X53). */
 
 import type { Command } from "commander";
-import { settlement } from "../../../client/settlement/index.ts";
 import { clientOf, orFail, sent, type TrustChoice, withTrustOptions } from "../../../node/cli/client.ts";
 import { formatDuration, parseDuration } from "../../../node/command/duration.ts";
 import { usageFailure } from "../../../node/command/failure.ts";
 import { formatTable, type JsonChoice, printResult } from "../../../node/command/result.ts";
+import { settlement } from "../client/index.ts";
 import { printReceipt, type SendOptions, signingClientOf, timeText, withSigner } from "./sending.ts";
 
 export function addDividends(program: Command): void {

@@ -2,7 +2,7 @@
 
 import type { ModuleCommands } from "../../../node/cli/commands.ts";
 import { requireRange } from "../../../node/config/plan_values.ts";
-import { NOTICE_SECONDS_MIN } from "../../../types/settlement/settlement.ts";
+import { NOTICE_SECONDS_MIN } from "../api.ts";
 import { addDividends } from "./dividends.ts";
 import { addOffers } from "./offers.ts";
 

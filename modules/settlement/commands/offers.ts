@@ -1,13 +1,13 @@
 /** `sealstone offer`, `offers`, `accept`, `decline` and `collect`: delivery versus payment (X51). */
 
 import type { Command } from "commander";
-import { settlement } from "../../../client/settlement/index.ts";
 import { clientOf, orFail, sent, type TrustChoice, withTrustOptions } from "../../../node/cli/client.ts";
 import { resolveAccount } from "../../../node/cli/testnet_account.ts";
 import { durationOf } from "../../../node/command/duration.ts";
 import { integerOf } from "../../../node/command/options.ts";
 import { formatTable, type JsonChoice, printResult } from "../../../node/command/result.ts";
-import { LISTED_MAX, OFFER_DAYS_MAX } from "../../../types/settlement/settlement.ts";
+import { LISTED_MAX, OFFER_DAYS_MAX } from "../api.ts";
+import { settlement } from "../client/index.ts";
 import { printReceipt, type SendOptions, signingClientOf, timeText, withSigner } from "./sending.ts";
 
 const numberOf = (text: string | undefined, name: string): number =>

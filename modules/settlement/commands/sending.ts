@@ -2,10 +2,10 @@
 
 import type { Command } from "commander";
 import type { Receipt } from "../../../client/modules/interface.ts";
-import { type SettlementClient, settlement } from "../../../client/settlement/index.ts";
 import { clientOf, type TrustChoice, withTrustOptions } from "../../../node/cli/client.ts";
 import { fromOption, readSigner, type SignerChoice } from "../../../node/cli/testnet_account.ts";
 import { type JsonChoice, printResult } from "../../../node/command/result.ts";
+import { type SettlementClient, settlement } from "../client/index.ts";
 
 export type SendOptions = TrustChoice & SignerChoice & JsonChoice;
 

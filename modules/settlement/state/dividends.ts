@@ -4,9 +4,9 @@
 import type { ValuesOf } from "../../../ledger/modules/interface.ts";
 import { GONE_REASONS } from "../../../types/markets/market_event.ts";
 import type { MarketAsset } from "../../../types/markets/markets.ts";
-import { DIVIDEND_UNITS_MIN, RECORD_DAYS_MAX } from "../../../types/settlement/settlement.ts";
 import type { HeldGrains, HoldingListener } from "../../markets/state/service.ts";
 import type { settlement } from "../api.ts";
+import { DIVIDEND_UNITS_MIN, RECORD_DAYS_MAX } from "../api.ts";
 import { type Context, count, DAY_MS, totalsOf } from "./context.ts";
 import { beginCount, isReserved, NOBODY, omitsHolders } from "./holders.ts";
 import { owe, payOrOwe, tryPay } from "./payments.ts";

@@ -4,9 +4,9 @@
 import type { Holder } from "../../../ledger/modules/interface.ts";
 import { asciiBytes, toHex } from "../../../types/bytes.ts";
 import type { AccountId } from "../../../types/ids.ts";
-import { margin } from "../../../types/margin/margin.ts";
 import { moduleAccountOf } from "../../../types/modules/table_layout.ts";
 import { COLD_ACCOUNT } from "../../../types/rent/leaf.ts";
+import { margin } from "../../margin/api.ts";
 import type { Context, Payment } from "./context.ts";
 
 const RESERVED_PREFIX = toHex(asciiBytes("sealstone "));

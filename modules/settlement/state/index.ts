@@ -1,8 +1,7 @@
 /** The handlers of settlement: offers (X51), dividends (X53), and what waits to be collected (X116). */
 
 import { decoded, implement, type ModuleState } from "../../../ledger/modules/interface.ts";
-import { LISTED_MAX, NOTICE_SECONDS_MIN } from "../../../types/settlement/settlement.ts";
-import { settlement } from "../api.ts";
+import { LISTED_MAX, NOTICE_SECONDS_MIN, settlement } from "../api.ts";
 import { SETTLEMENT_LIMITS, type SettlementLimits } from "../limits.ts";
 import { type Context, type Given, totalsOf } from "./context.ts";
 import { announce, listenerOf, mayPayDividends, runDividends } from "./dividends.ts";

@@ -1,8 +1,8 @@
 /** X51 delivery versus payment between ledger accounts. X116 the maker cannot make an acceptance fail. X117 no offer outlives a record. */
 
 import type { ValuesOf } from "../../../ledger/modules/interface.ts";
-import { OFFER_DAYS_MAX } from "../../../types/settlement/settlement.ts";
 import type { settlement } from "../api.ts";
+import { OFFER_DAYS_MAX } from "../api.ts";
 import { type Context, count, DAY_MS, type Payment } from "./context.ts";
 import { addToEscrow } from "./holders.ts";
 import { owe, payOrOwe, tryPay } from "./payments.ts";

@@ -5,11 +5,11 @@ import { admitAsset, closeSubaccount, deposit, openSubaccount, placeOrder, withd
 import { closeAccount, linked, openAccount, registerAsset, transfer } from "../../../client/operations.ts";
 import { decoded, implement } from "../../../ledger/modules/interface.ts";
 import { createStream } from "../../../simulator/trace/streams.ts";
-import { DEFAULT_GUARD_PARAMETERS } from "../../../types/guards/limits.ts";
 import { defineModule } from "../../../types/modules/declaration.ts";
 import { t as field } from "../../../types/schema/index.ts";
 import { state as guards } from "../../guards/state/index.ts";
 import { protecting } from "../../guards/test/guards_world.ts";
+import { DEFAULT_GUARD_PARAMETERS } from "../../guards/wire/limits.ts";
 import { withdraw as borrow, PARAMETERS as LENDING, post, release, supply } from "../../lending/sim/world.ts";
 import { state as lending } from "../../lending/state/index.ts";
 import * as margin from "../../margin/test/margin_world.ts";

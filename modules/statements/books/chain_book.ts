@@ -2,8 +2,8 @@
 
 import { formatUnits } from "../../../types/assets/units.ts";
 import type { AccountId } from "../../../types/ids.ts";
-import type { Moved } from "../../../types/statements/statements.ts";
 import { FEE_ACCOUNT } from "../../../types/transactions/transaction.ts";
+import type { Moved } from "../api.ts";
 import { type Entry, type KnownBook, sumOf } from "./book.ts";
 import { type BookAsset, counted } from "./reading.ts";
 

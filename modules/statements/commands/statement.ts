@@ -1,13 +1,13 @@
 /** `sealstone statement watch`, `unwatch` and `show` (BR14, BR18). */
 
 import type { Command } from "commander";
-import { statements } from "../../../client/statements/index.ts";
 import { clientOf, orFail, sent, type TrustChoice, withTrustOptions } from "../../../node/cli/client.ts";
 import { fromOption, readSigner, resolveAccount, type SignerChoice } from "../../../node/cli/testnet_account.ts";
 import { integerOf } from "../../../node/command/options.ts";
 import { formatTable, type JsonChoice, printResult } from "../../../node/command/result.ts";
 import { formatUnits } from "../../../types/assets/units.ts";
-import { MOVEMENTS_MAX } from "../../../types/statements/statements.ts";
+import { MOVEMENTS_MAX } from "../api.ts";
+import { statements } from "../client/index.ts";
 
 type Options = TrustChoice & JsonChoice & { readonly asset?: string };
 

@@ -4,8 +4,7 @@
 import { createHash } from "node:crypto";
 import type { AccountId } from "../../../types/ids.ts";
 import type { ModuleEvent } from "../../../types/modules/event.ts";
-import { type Moved, ZERO_HASH } from "../../../types/statements/statements.ts";
-import { statements } from "../api.ts";
+import { type Moved, statements, ZERO_HASH } from "../api.ts";
 
 export interface ModelAccount {
   readonly account: AccountId;

@@ -87,7 +87,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     ...READER,
-    file: "client/statements/movements.ts",
+    file: "modules/statements/client/movements.ts",
     name: "movement-digest-unchecked",
     rule: "BR19",
     find: "digestOfMovement(movement) !== next.digest",

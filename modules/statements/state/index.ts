@@ -1,13 +1,12 @@
 /** The handlers of statements. BR14 each movement of a watched account is an event. BR18 watching begins at once and ends with its block.
  *  BR19 the events of an account form a hash chain, whose head is in the state. */
 
-import { digestOfMovement } from "../../../crypto/movement_digest.ts";
 import type { Movement } from "../../../ledger/bank/movement_journal.ts";
 import { decoded, type Handlers, implement, type ModuleContext, type ModuleState } from "../../../ledger/modules/interface.ts";
 import type { WatchAccess } from "../../../ledger/modules/watch_access.ts";
-import { type Head, LISTED_MAX, ZERO_HASH } from "../../../types/statements/statements.ts";
 import type { Writable } from "../../../types/writable.ts";
-import { statements } from "../api.ts";
+import { type Head, LISTED_MAX, statements, ZERO_HASH } from "../api.ts";
+import { digestOfMovement } from "../crypto/movement_digest.ts";
 import { fundsOf } from "./funds.ts";
 
 type Context = ModuleContext<typeof statements> & { readonly watching: WatchAccess };

@@ -7,9 +7,8 @@ import { admitAsset, deposit, openSubaccount, withdraw } from "../../../client/m
 import { closeAccount, closeAsset, linked, openAccount, pend, post, registerAsset, transfer } from "../../../client/operations.ts";
 import { createLedger } from "../../../ledger/ledger.ts";
 import { accountAt, openModuleChain } from "../../../ledger/modules/test_chain.ts";
-import { ANYBODY } from "../../../types/namespaces/namespaces.ts";
 import { state as markets } from "../../markets/state/index.ts";
-import { namespaces } from "../../namespaces/api.ts";
+import { ANYBODY, namespaces } from "../../namespaces/api.ts";
 import { state as namespacesState } from "../../namespaces/state/index.ts";
 import { slotsOf } from "../../oracles/sim/slots.ts";
 import { statements } from "../api.ts";

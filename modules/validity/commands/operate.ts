@@ -2,14 +2,14 @@
 
 import process from "node:process";
 import type { Command } from "commander";
-import type { Operator, OperatorEvent } from "../../../client/validity/operator.ts";
-import { isSafeUrl } from "../../../client/validity/operator_link.ts";
 import { printable, sent } from "../../../node/cli/client.ts";
 import { durationOf } from "../../../node/command/duration.ts";
 import { usageFailure } from "../../../node/command/failure.ts";
 import { integerOf } from "../../../node/command/options.ts";
-import { EXPIRY_MARGIN_MS } from "../../../types/validity/operator.ts";
-import { URL_BYTES_MAX } from "../../../types/validity/validity.ts";
+import { URL_BYTES_MAX } from "../api.ts";
+import type { Operator, OperatorEvent } from "../client/operator.ts";
+import { isSafeUrl } from "../client/operator_link.ts";
+import { EXPIRY_MARGIN_MS } from "../wire/operator.ts";
 import { ASSET, addSigned, choiceOf, type Options, signerOf } from "./options.ts";
 
 interface OperateOptions extends Options {

@@ -1,12 +1,12 @@
 /** The options that the commands of `sealstone private` share. */
 
 import type { Command } from "commander";
-import { type PrivateClient, privateTransfers } from "../../../client/validity/index.ts";
 import { clientOf } from "../../../node/cli/client.ts";
 import { readSigner } from "../../../node/cli/testnet_account.ts";
 import { integerOf } from "../../../node/command/options.ts";
-import { ROLLUP_NUMBER_MAX } from "../../../types/validity/validity.ts";
 import { type SendOptions, withSigner } from "../../settlement/commands/sending.ts";
+import { ROLLUP_NUMBER_MAX } from "../api.ts";
+import { type PrivateClient, privateTransfers } from "../client/index.ts";
 
 export interface Options extends SendOptions {
   readonly rollup?: string;

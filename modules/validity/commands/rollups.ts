@@ -1,14 +1,14 @@
 /** `sealstone private show`, the venue's `create` and `retire`, and the operator's `admit`. */
 
 import { type Command, Option } from "commander";
-import { privateTransfers } from "../../../client/validity/index.ts";
 import { clientOf, orFail, printable, sent, type TrustChoice, withTrustOptions } from "../../../node/cli/client.ts";
 import { warn } from "../../../node/cli/outcome.ts";
 import { resolveAccount } from "../../../node/cli/testnet_account.ts";
 import { formatTable, type JsonChoice, printResult } from "../../../node/command/result.ts";
-import { SHAPE_NAMES, type ShapeName } from "../../../types/validity/shapes.ts";
 import { reportGoverned } from "../../margin/commands/venue.ts";
 import { withSigner } from "../../settlement/commands/sending.ts";
+import { privateTransfers } from "../client/index.ts";
+import { SHAPE_NAMES, type ShapeName } from "../wire/shapes.ts";
 import { ASSET, addSigned, choiceOf, type Options, signerOf } from "./options.ts";
 
 const SHAPE_ABOUT = "full: 64 accounts in a proof, and payees hide among 8; small: 4 and 2, for trying it out";

@@ -3,15 +3,15 @@
 
 import type { Command } from "commander";
 import { ClientError } from "../../../client/modules/errors.ts";
-import type { PrivatePayment } from "../../../client/validity/payments.ts";
 import { orFail, printable, sent } from "../../../node/cli/client.ts";
 import { warn } from "../../../node/cli/outcome.ts";
 import { resolveAccount } from "../../../node/cli/testnet_account.ts";
 import { durationOf, formatDuration } from "../../../node/command/duration.ts";
 import { CommandFailure } from "../../../node/command/failure.ts";
 import { printResult } from "../../../node/command/result.ts";
-import { REFUSALS } from "../../../types/validity/operator.ts";
 import { printReceipt } from "../../settlement/commands/sending.ts";
+import type { PrivatePayment } from "../client/payments.ts";
+import { REFUSALS } from "../wire/operator.ts";
 import { ASSET, addSigned, choiceOf, type Options, signerOf } from "./options.ts";
 
 interface OperatorOptions extends Options {

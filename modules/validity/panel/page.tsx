@@ -8,8 +8,8 @@ import { useCatalog } from "../../../client/dashboard/use_catalog.ts";
 import { useQuery } from "../../../client/dashboard/use_query.ts";
 import { momentText, numberText, shortHash, spanText } from "../../../client/dashboard/words.ts";
 import { t } from "../../../types/schema/index.ts";
-import { unrelatedPaymentsOf } from "../../../types/validity/groups.ts";
-import { SHAPE_NAMES, SHAPES } from "../../../types/validity/shapes.ts";
+import { unrelatedPaymentsOf } from "../wire/groups.ts";
+import { SHAPE_NAMES, SHAPES } from "../wire/shapes.ts";
 
 const [SHOWN_MAX, EVERY_MS] = [10, 1_000];
 const terms = { operator: t.account, asset: t.u32, shape: t.literal(...SHAPE_NAMES), isRetired: t.bool };

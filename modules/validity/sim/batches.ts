@@ -1,22 +1,14 @@
 /** The batches of a simulated operator: honest ones, and one for each way in which it might cheat, alone or with an owner. */
 
-import {
-  blindingOf,
-  commitmentOf,
-  maskBalance,
-  sheetHashOf,
-  type Transfer,
-  totalOf,
-  unmaskBalance,
-} from "../../../crypto/validity/accounts.ts";
-import { type BuiltBatch, buildBatch, type Member } from "../../../crypto/validity/batch_builder.ts";
-import { inverseOf } from "../../../crypto/validity/poseidon.ts";
-import type { RollupScope } from "../../../crypto/validity/statement.ts";
 import type { Stream } from "../../../simulator/trace/streams.ts";
-import { sheetSigningBytes } from "../../../types/validity/batch.ts";
-import { numberOfBytes, reduce } from "../../../types/validity/elements.ts";
-import { SHAPES } from "../../../types/validity/shapes.ts";
-import type { AccountRecord } from "../../../types/validity/validity.ts";
+import type { AccountRecord } from "../api.ts";
+import { blindingOf, commitmentOf, maskBalance, sheetHashOf, type Transfer, totalOf, unmaskBalance } from "../crypto/accounts.ts";
+import { type BuiltBatch, buildBatch, type Member } from "../crypto/batch_builder.ts";
+import { inverseOf } from "../crypto/poseidon.ts";
+import type { RollupScope } from "../crypto/statement.ts";
+import { sheetSigningBytes } from "../wire/batch.ts";
+import { numberOfBytes, reduce } from "../wire/elements.ts";
+import { SHAPES } from "../wire/shapes.ts";
 
 export interface Owner {
   readonly id: number;

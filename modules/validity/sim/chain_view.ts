@@ -2,9 +2,9 @@
 
 import type { Ledger } from "../../../ledger/ledger.ts";
 import type { DisputeClock } from "../../../types/modules/dispute_time.ts";
-import type { Version } from "../../../types/validity/shapes.ts";
-import type { AccountRecord, RollupRecord } from "../../../types/validity/validity.ts";
+import type { AccountRecord, RollupRecord } from "../api.ts";
 import { validity } from "../api.ts";
+import type { Version } from "../wire/shapes.ts";
 
 export interface RollupView extends RollupRecord {
   readonly rollup: number;

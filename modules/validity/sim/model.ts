@@ -3,14 +3,14 @@
 
 import { Buffer } from "node:buffer";
 import { sha256 } from "../../../crypto/hashes.ts";
-import { poseidon, poseidonPair } from "../../../crypto/validity/poseidon.ts";
 import { decoded, type Handlers, implement, type ModuleContext, type ModuleState } from "../../../ledger/modules/interface.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import { advanceDisputeTime, disputeTimeOf } from "../../../types/modules/dispute_time.ts";
-import { MODULUS } from "../../../types/validity/shapes.ts";
-import type { AccountRecord } from "../../../types/validity/validity.ts";
 import type { VenueService } from "../../venue/state/service.ts";
+import type { AccountRecord } from "../api.ts";
 import { validity, validityV1 } from "../api.ts";
+import { poseidon, poseidonPair } from "../crypto/poseidon.ts";
+import { MODULUS } from "../wire/shapes.ts";
 import { secretsIn } from "./tokens.ts";
 
 type Context = ModuleContext<typeof validity> & { readonly venue: VenueService };

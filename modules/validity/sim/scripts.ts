@@ -1,13 +1,13 @@
 /** CM6: the venue creates a second rollup, whose only owner leaves it in both ways, and retires it. */
 
-import { tagOf } from "../../../crypto/validity/accounts.ts";
 import { type Script, type ScriptContext, send, waitFor } from "../../../simulator/combined/script.ts";
 import { SECOND_ASSET } from "../../../simulator/workload/genesis.ts";
-import { ZERO_HEX } from "../../../types/validity/elements.ts";
 import { announcementOf } from "../../../types/venue/announcement.ts";
 import { slotsOf } from "../../oracles/sim/slots.ts";
 import { asVenue } from "../../venue/sim/scripts.ts";
 import { validity } from "../api.ts";
+import { tagOf } from "../crypto/accounts.ts";
+import { ZERO_HEX } from "../wire/elements.ts";
 import { viewOf } from "./chain_view.ts";
 
 const VIEW_KEY = 7n;

@@ -2,13 +2,13 @@
  *  circuit on plain numbers. No node loads this file, and nothing selects it on a real chain. */
 
 import { sha256 } from "../../../crypto/hashes.ts";
-import { type CircuitValues, isSatisfied, secretCountOf } from "../../../crypto/validity/circuit.ts";
-import { elementAt } from "../../../crypto/validity/proof_codec.ts";
-import { decodeJob } from "../../../crypto/validity/statement.ts";
 import { concatBytes, toHex } from "../../../types/bytes.ts";
 import { createBoundedMap } from "../../../types/collections/bounded_map.ts";
-import { bytesOfElement, numberOfBytes, reduce } from "../../../types/validity/elements.ts";
-import { proofBytesOf, SHAPES } from "../../../types/validity/shapes.ts";
+import { type CircuitValues, isSatisfied, secretCountOf } from "../crypto/circuit.ts";
+import { elementAt } from "../crypto/proof_codec.ts";
+import { decodeJob } from "../crypto/statement.ts";
+import { bytesOfElement, numberOfBytes, reduce } from "../wire/elements.ts";
+import { proofBytesOf, SHAPES } from "../wire/shapes.ts";
 
 /** Every node of a cluster asks for the same verdict. */
 const verdicts = createBoundedMap<string, boolean>(256);

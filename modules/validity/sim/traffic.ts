@@ -2,7 +2,6 @@
  *  scenario has version 1, the venue retires it near the end. On real
  *  nodes, `testnet --private-transfers` and the chaos scenario of ZK13 take its place. */
 
-import { blindingOf, tagOf, unmaskBalance } from "../../../crypto/validity/accounts.ts";
 import type { Ledger } from "../../../ledger/ledger.ts";
 import { choicesOf, type WorkloadKeys } from "../../../simulator/modules/declared.ts";
 import { createStream, type Stream } from "../../../simulator/trace/streams.ts";
@@ -10,14 +9,15 @@ import { type Actor, actorOf, feeOf, SECOND_ASSET } from "../../../simulator/wor
 import type { SimulatedNodes, TrafficContext } from "../../../simulator/workload/module_traffic.ts";
 import { compose } from "../../../simulator/workload/traffic.ts";
 import type { Operation } from "../../../types/transactions/transaction.ts";
-import { encodeBatch } from "../../../types/validity/batch.ts";
-import { hexOfElement, numberOfBytes } from "../../../types/validity/elements.ts";
 import { announcementOf } from "../../../types/venue/announcement.ts";
 import { namesModule } from "../../oracles/sim/reporters.ts";
 import { slotsOf } from "../../oracles/sim/slots.ts";
 import { venue } from "../../venue/api.ts";
 import { peopleOf } from "../../venue/sim/index.ts";
 import { validity } from "../api.ts";
+import { blindingOf, tagOf, unmaskBalance } from "../crypto/accounts.ts";
+import { encodeBatch } from "../wire/batch.ts";
+import { hexOfElement, numberOfBytes } from "../wire/elements.ts";
 import { cheatingBatch, honestBatch, type Means, type Owner } from "./batches.ts";
 import { type RollupView, viewOf } from "./chain_view.ts";
 import { tokenOf } from "./tokens.ts";

@@ -1,11 +1,11 @@
 /** What owners do without the operator. ZK5 they open accounts and deposit. ZK8, ZK16 they exit. */
 
-import { commitmentOf, tagOf, unmaskBalance } from "../../../crypto/validity/accounts.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import { disputeTimeOf } from "../../../types/modules/dispute_time.ts";
-import { elementOfHex, isElement, ZERO_HEX } from "../../../types/validity/elements.ts";
-import { BALANCE_LIMIT, ID_MAX } from "../../../types/validity/shapes.ts";
-import { ADMISSION_NONCE, PUBLIC_IDS, type RollupRecord } from "../../../types/validity/validity.ts";
+import { ADMISSION_NONCE, PUBLIC_IDS, type RollupRecord } from "../api.ts";
+import { commitmentOf, tagOf, unmaskBalance } from "../crypto/accounts.ts";
+import { elementOfHex, isElement, ZERO_HEX } from "../wire/elements.ts";
+import { BALANCE_LIMIT, ID_MAX } from "../wire/shapes.ts";
 import { type Context, type Input, versionOf } from "./context.ts";
 
 /** ZK14: in `owners`, an admission stands under its rollup's number plus this, where no wallet looks. */

@@ -1,10 +1,10 @@
 /** What the handlers of validity share. */
 
 import type { ModuleContext, ValuesOf } from "../../../ledger/modules/interface.ts";
-import type { Version } from "../../../types/validity/shapes.ts";
-import { ROLLUP_NUMBER_MAX } from "../../../types/validity/validity.ts";
 import type { VenueService } from "../../venue/state/service.ts";
 import type { validity } from "../api.ts";
+import { ROLLUP_NUMBER_MAX } from "../api.ts";
+import type { Version } from "../wire/shapes.ts";
 
 /** Version 1 has the same context, without what version 2 has added. */
 export type Context = ModuleContext<typeof validity> & { readonly venue: VenueService };

@@ -2,7 +2,7 @@
 
 import { type BlockInfo, decoded } from "../../../ledger/modules/interface.ts";
 import { advanceDisputeTime, disputeTimeOf } from "../../../types/modules/dispute_time.ts";
-import { ROLLUP_NUMBER_MAX, ROLLUPS_MAX } from "../../../types/validity/validity.ts";
+import { ROLLUP_NUMBER_MAX, ROLLUPS_MAX } from "../api.ts";
 import { claim, deposit, open, requestExit } from "./accounts.ts";
 import { type Context, type Input, rollupsOf } from "./context.ts";
 import { fundsOf } from "./funds.ts";

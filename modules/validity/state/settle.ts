@@ -1,11 +1,11 @@
 /** ZK6: checks a batch against the state and the owners' signatures, has its proof verified, and applies it. */
 
-import { linkOf } from "../../../crypto/validity/accounts.ts";
-import { encodeJob, inputsOf } from "../../../crypto/validity/statement.ts";
 import { fromHex } from "../../../types/bytes.ts";
 import { disputeTimeOf } from "../../../types/modules/dispute_time.ts";
-import { decodeBatch, type Place, sheetSigningBytes } from "../../../types/validity/batch.ts";
-import { type AccountRecord, proofIntervalOf } from "../../../types/validity/validity.ts";
+import { type AccountRecord, proofIntervalOf } from "../api.ts";
+import { linkOf } from "../crypto/accounts.ts";
+import { encodeJob, inputsOf } from "../crypto/statement.ts";
+import { decodeBatch, type Place, sheetSigningBytes } from "../wire/batch.ts";
 import { type Context, type Input, rollupsOf, versionOf } from "./context.ts";
 
 type CheckedPlace = Place & { readonly account: AccountRecord };

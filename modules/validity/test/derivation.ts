@@ -1,9 +1,9 @@
 /** ZK1: ties a verification key to the constraints that it was derived from, since deriving the full one takes most of a minute. */
 
 import { createHash } from "node:crypto";
-import { type Arithmetic, constrain, inputCountOf, secretCountOf } from "../../../crypto/validity/circuit.ts";
-import { type Circuit, SHAPES } from "../../../types/validity/shapes.ts";
+import { type Arithmetic, constrain, inputCountOf, secretCountOf } from "../crypto/circuit.ts";
 import { O1JS_VERSION } from "../node/kimchi/library.ts";
+import { type Circuit, SHAPES } from "../wire/shapes.ts";
 
 /** The hash of the key, the library's version, the shape, and each operation of the circuit with its operands. */
 export function derivationOf(circuit: Circuit, key: Uint8Array): string {

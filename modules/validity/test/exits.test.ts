@@ -1,11 +1,11 @@
 /** Exits, retirement and the upgrade in version 2, on the real ledger. The model follows every block. */
 
 import t from "tap";
-import { buildBatch } from "../../../crypto/validity/batch_builder.ts";
-import { hexOfElement, ZERO_HEX } from "../../../types/validity/elements.ts";
-import { MODULUS } from "../../../types/validity/shapes.ts";
+import { buildBatch } from "../crypto/batch_builder.ts";
 import { memberOf, sheetOf } from "../sim/batches.ts";
 import { viewOf } from "../sim/chain_view.ts";
+import { hexOfElement, ZERO_HEX } from "../wire/elements.ts";
+import { MODULUS } from "../wire/shapes.ts";
 import { ASSET, FUNDS, openWorld, PARAMETERS } from "./world.ts";
 
 /** The first of `named` has this sheet. */

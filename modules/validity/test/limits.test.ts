@@ -1,11 +1,10 @@
 /** Who gets a rollup's ids, and how many proofs a block verifies, at revision 1. The model follows every block. */
 
 import t from "tap";
-import { tagOf } from "../../../crypto/validity/accounts.ts";
-import { encodeBatch } from "../../../types/validity/batch.ts";
-import { ADMISSION_NONCE, PUBLIC_IDS } from "../../../types/validity/validity.ts";
 import { slotsOf } from "../../oracles/sim/slots.ts";
-import { validity } from "../api.ts";
+import { ADMISSION_NONCE, PUBLIC_IDS, validity } from "../api.ts";
+import { tagOf } from "../crypto/accounts.ts";
+import { encodeBatch } from "../wire/batch.ts";
 import { openWorld, PARAMETERS } from "./world.ts";
 
 const admissionOf = (tag: string) => ({ rollup: 1, tag, keyNonce: ADMISSION_NONCE });

@@ -3,10 +3,10 @@
  *  the same but for fields that look random, and no attack on those may succeed. In version 1 the same attacks do. */
 
 import t from "tap";
-import { commitmentOf, tagOf, unmaskBalance } from "../../../crypto/validity/accounts.ts";
-import { poseidon } from "../../../crypto/validity/poseidon.ts";
-import { decodeBatch } from "../../../types/validity/batch.ts";
-import { elementOfHex, reduce } from "../../../types/validity/elements.ts";
+import { commitmentOf, tagOf, unmaskBalance } from "../crypto/accounts.ts";
+import { poseidon } from "../crypto/poseidon.ts";
+import { decodeBatch } from "../wire/batch.ts";
+import { elementOfHex, reduce } from "../wire/elements.ts";
 import { openStage } from "./stage.ts";
 
 t.setTimeout(300_000);

@@ -2,16 +2,16 @@
 
 import t from "tap";
 import { closeAccount, transfer } from "../../../client/operations.ts";
-import { Challenges } from "../../../client/validity/challenges.ts";
-import { SheetBook } from "../../../client/validity/sheet_book.ts";
-import { tagOf } from "../../../crypto/validity/accounts.ts";
-import { requestSigningBytes } from "../../../crypto/validity/requests.ts";
-import { hashedSheetOf } from "../../../crypto/validity/sheets.ts";
-import { sheetSigningBytes } from "../../../types/validity/batch.ts";
-import { hexOfElement, ZERO_HEX } from "../../../types/validity/elements.ts";
-import { groupOf, idsOfGroup, unrelatedPaymentsOf } from "../../../types/validity/groups.ts";
-import { requestSchema } from "../../../types/validity/operator.ts";
-import { SHAPES, VERSIONS } from "../../../types/validity/shapes.ts";
+import { Challenges } from "../client/challenges.ts";
+import { SheetBook } from "../client/sheet_book.ts";
+import { tagOf } from "../crypto/accounts.ts";
+import { requestSigningBytes } from "../crypto/requests.ts";
+import { hashedSheetOf } from "../crypto/sheets.ts";
+import { sheetSigningBytes } from "../wire/batch.ts";
+import { hexOfElement, ZERO_HEX } from "../wire/elements.ts";
+import { groupOf, idsOfGroup, unrelatedPaymentsOf } from "../wire/groups.ts";
+import { requestSchema } from "../wire/operator.ts";
+import { SHAPES, VERSIONS } from "../wire/shapes.ts";
 import { openStage } from "./stage.ts";
 import { ASSET, personOf } from "./world.ts";
 

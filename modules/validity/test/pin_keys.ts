@@ -3,9 +3,9 @@
 
 import { Buffer } from "node:buffer";
 import { writeFileSync } from "node:fs";
-import { exampleOf } from "../../../crypto/validity/example.ts";
-import { SHAPE_NAMES, LATEST_VERSION as version } from "../../../types/validity/shapes.ts";
+import { exampleOf } from "../crypto/example.ts";
 import { startProver } from "../node/kimchi/prover.ts";
+import { SHAPE_NAMES, LATEST_VERSION as version } from "../wire/shapes.ts";
 import { derivationOf } from "./derivation.ts";
 import { DERIVATIONS } from "./pinned_derivations.ts";
 

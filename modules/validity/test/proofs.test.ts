@@ -1,18 +1,18 @@
 /** Real proofs: the pinned keys are those of the circuit, and nothing but a true statement with its own proof passes. */
 
 import t from "tap";
-import { buildBatch } from "../../../crypto/validity/batch_builder.ts";
-import { exampleOf } from "../../../crypto/validity/example.ts";
-import { COORDINATE_MODULUS, decodeProof, encodeProof } from "../../../crypto/validity/proof_codec.ts";
-import { encodeJob, inputsOf } from "../../../crypto/validity/statement.ts";
 import { OWN_RUNTIME } from "../../../node/command/runtimes.ts";
 import { createStream } from "../../../simulator/trace/streams.ts";
-import { bytesOfElement, numberOfBytes, reduce } from "../../../types/validity/elements.ts";
-import { CIRCUITS, MODULUS, SHAPES } from "../../../types/validity/shapes.ts";
+import { buildBatch } from "../crypto/batch_builder.ts";
+import { exampleOf } from "../crypto/example.ts";
+import { COORDINATE_MODULUS, decodeProof, encodeProof } from "../crypto/proof_codec.ts";
+import { encodeJob, inputsOf } from "../crypto/statement.ts";
 import { findLibrary } from "../node/kimchi/library.ts";
 import { startProver } from "../node/kimchi/prover.ts";
 import { createVerifier, pinnedOf } from "../node/kimchi/verifier.ts";
 import { CHEATS, honestBatch, memberOf, sheetOf } from "../sim/batches.ts";
+import { bytesOfElement, numberOfBytes, reduce } from "../wire/elements.ts";
+import { CIRCUITS, MODULUS, SHAPES } from "../wire/shapes.ts";
 import { derivationOf } from "./derivation.ts";
 import { DERIVATIONS } from "./pinned_derivations.ts";
 import { openWorld } from "./world.ts";

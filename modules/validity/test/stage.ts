@@ -3,14 +3,14 @@
 
 import { Buffer } from "node:buffer";
 import { ClientError } from "../../../client/modules/errors.ts";
-import { privateTransfers } from "../../../client/validity/index.ts";
-import { isSatisfied } from "../../../crypto/validity/circuit.ts";
-import { decodeJob } from "../../../crypto/validity/statement.ts";
 import { createStream } from "../../../simulator/trace/streams.ts";
 import { toHex } from "../../../types/bytes.ts";
-import { proofBytesOf, SHAPES } from "../../../types/validity/shapes.ts";
 import { slotsOf } from "../../oracles/sim/slots.ts";
 import { validity } from "../api.ts";
+import { privateTransfers } from "../client/index.ts";
+import { isSatisfied } from "../crypto/circuit.ts";
+import { decodeJob } from "../crypto/statement.ts";
+import { proofBytesOf, SHAPES } from "../wire/shapes.ts";
 import { ASSET, openWorld, PARAMETERS } from "./world.ts";
 
 export const OPERATOR_URL = "https://operator.invalid";

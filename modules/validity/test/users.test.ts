@@ -17,8 +17,8 @@ import { checkLayout } from "../../../test/client/dashboard/layout.ts";
 import { DESK, WAIT_MS_MAX, watchErrors } from "../../../test/testnet/dashboard_journeys.ts";
 import { executable, hasNoBrowser } from "../../../test/testnet/example_page.ts";
 import { testnetDirectoryOf } from "../../../testnet/control/directories.ts";
-import { proofBytesOf, SHAPES } from "../../../types/validity/shapes.ts";
 import { findLibrary } from "../node/kimchi/library.ts";
+import { proofBytesOf, SHAPES } from "../wire/shapes.ts";
 
 t.setTimeout(300_000);
 

@@ -2,7 +2,6 @@
 
 import type { Command } from "commander";
 import type { Receipt } from "../../../client/modules/interface.ts";
-import { type AnnounceResult, type VenueClient, venue } from "../../../client/venue/index.ts";
 import { plannedModuleOf } from "../../../crypto/table_proof.ts";
 import { clientOf, orFail, sent, type TrustChoice, withTrustOptions } from "../../../node/cli/client.ts";
 import type { ModuleCommands } from "../../../node/cli/commands.ts";
@@ -15,6 +14,7 @@ import { venueKeysSchema } from "../../../node/config/venue_keys.ts";
 import { VENUE_DELAY_MS_DEFAULT, VENUE_KEYS_MAX } from "../../../types/venue/venue.ts";
 import { auctionsOf, BATCH, stateOf } from "../../markets/commands/venue.ts";
 import { venue as api } from "../api.ts";
+import { type AnnounceResult, type VenueClient, venue } from "../client/index.ts";
 import { operationOf } from "./operation.ts";
 import { announcedText, announcementText, statusText } from "./text.ts";
 

@@ -1,7 +1,7 @@
 /** The venue's keys and announcements for people. */
 
-import type { AnnouncementView, EnactedView, VenueView } from "../../../client/venue/views.ts";
 import { printable } from "../../../node/cli/client.ts";
+import type { AnnouncementView, EnactedView, VenueView } from "../client/views.ts";
 
 export function statusText(status: VenueView, enacted: readonly EnactedView[]): string {
   const { keys, threshold, guardian, delayMs, announcements } = status;

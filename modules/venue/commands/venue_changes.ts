@@ -1,11 +1,11 @@
 /** UP15: compares the section `keys` of a venue file with a chain. */
 
-import { readState } from "../../../client/venue/views.ts";
 import * as changes from "../../../node/cli/venue_changes.ts";
 import { formatDuration } from "../../../node/command/duration.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import { announcementOf, decodeKeys, encodeKeys } from "../../../types/venue/announcement.ts";
 import { venue as api } from "../api.ts";
+import { readState } from "../client/views.ts";
 
 interface Keys {
   readonly keys: readonly AccountId[];

@@ -2,16 +2,16 @@
 
 import t from "tap";
 import { createStream } from "../../../simulator/trace/streams.ts";
-import { margin } from "../../../types/margin/margin.ts";
-import { encodeReporters } from "../../../types/oracles/feeds.ts";
-import { oracles } from "../../../types/oracles/oracles.ts";
 import { announcementOf, encodeKeys, venueAnnouncementOf } from "../../../types/venue/announcement.ts";
-import { describeAnnouncement } from "../../../types/venue/description.ts";
 import { VENUE_DELAY_MS_DEFAULT as DELAY_MS } from "../../../types/venue/venue.ts";
+import { margin } from "../../margin/api.ts";
 import { state as marginState } from "../../margin/state/index.ts";
 import { BTC, ETH, idOf, MarginWorld, SPOT, slotsOf, USD } from "../../margin/test/margin_world.ts";
 import { marketsOf } from "../../markets/state/index.ts";
+import { oracles } from "../../oracles/api.ts";
+import { encodeReporters } from "../../oracles/wire/feeds.ts";
 import { venue } from "../api.ts";
+import { describeAnnouncement } from "../wire/description.ts";
 
 const THIEVES = ["alice", "bob", "carol", "dave"].map(idOf);
 const TERMS = { initialPpm: 400_000, capUnits: 1_000_000, takerPpm: 0, makerPpm: 0, rebatePpm: 0 };

@@ -1,6 +1,6 @@
 /** Reads a chain, and a venue file with that chain's accounts and asset numbers. */
 
-import { readState } from "../../../client/venue/views.ts";
+import { readState } from "../../../modules/venue/client/views.ts";
 import { clientOf } from "../../../node/cli/client.ts";
 import { answered, type NodeChoice, rpcOf } from "../../../node/cli/node_option.ts";
 import { type RunningChain, versionOf } from "../../../node/cli/venue_changes.ts";

@@ -5,7 +5,7 @@ import t, { type Test } from "tap";
 import { options, serve, setAgent, testnetAccount } from "../../../client/index.ts";
 import { BTC, REPORTERS } from "../../../modules/margin/test/margin_world.ts";
 import { FAR_MS, listOp, optionsOp } from "../../../modules/options/test/options_world.ts";
-import { encodeSurfaces, SURFACE_POINTS } from "../../../types/options/series.ts";
+import { encodeSurfaces, SURFACE_POINTS } from "../../../modules/options/wire/series.ts";
 import { skipWithout } from "../../support/peers.ts";
 import { FAST, openVenue } from "./local_venue.ts";
 import { checkCutStop, checkPages } from "./pages_and_stops.ts";

@@ -3,10 +3,10 @@
 import t from "tap";
 import { plannedModuleOf } from "../../../crypto/table_proof.ts";
 import { idOf, MemberChain } from "../../../modules/members/test/member_chain.ts";
+import { statements } from "../../../modules/statements/api.ts";
 import { gasSlot } from "../../../types/fees/work.ts";
 import { ACCOUNT_KEY } from "../../../types/rent/leaf.ts";
 import { rent } from "../../../types/rent/rent.ts";
-import { statements } from "../../../types/statements/statements.ts";
 import { buildTransaction } from "../../../types/transactions/transaction.ts";
 import { ALICE, BOB, FEE_ASSET, GENESIS_TIME_MS, operation, transfer } from "../ledger_world.ts";
 import { call } from "../modules/module_world.ts";

@@ -1,16 +1,19 @@
 /** What the command line comes to: scenarios, drills of processes, and what is refused before anything starts. */
 
 import t from "tap";
+import { MODULES } from "../../../modules/index.ts";
 import { PROJECT_ROOT } from "../../../node/command/runtimes.ts";
 import { readCases } from "../../../testnet/chaos/cases.ts";
 import { parseChaosOptions } from "../../../testnet/chaos/options.ts";
-import { PROCESS_SCENARIOS } from "../../../testnet/chaos/process_scenarios/all.ts";
+import { loadProcessScenarios } from "../../../testnet/chaos/process_scenarios/all.ts";
 import { listLibrary, modules } from "../../support/simulator.ts";
+
+const processScenarios = await loadProcessScenarios(MODULES);
 
 function casesOf(...args: readonly string[]) {
   const parsed = parseChaosOptions(args, "node");
   if (parsed.type !== "run") throw new Error("these run something");
-  return readCases({ ...parsed.options, modules, chosen: [] });
+  return readCases({ ...parsed.options, modules, chosen: [] }, processScenarios);
 }
 
 t.test("readCases: scenarios and drills of processes, each with the command that runs it again", async (t) => {
@@ -39,7 +42,7 @@ t.test("readCases: mistakes, each with what to do", async (t) => {
 });
 
 t.test("STORIES: names of their own, and a sentence each", async (t) => {
-  const names = [...listLibrary(), ...PROCESS_SCENARIOS].map(({ name }) => name);
+  const names = [...listLibrary(), ...processScenarios].map(({ name }) => name);
   t.equal(new Set(names).size, names.length);
-  for (const { purpose } of PROCESS_SCENARIOS) t.match(purpose, /^[A-Z].{20,}\.$/);
+  for (const { purpose } of processScenarios) t.match(purpose, /^[A-Z].{20,}\.$/);
 });

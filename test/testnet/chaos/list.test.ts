@@ -1,11 +1,13 @@
 /** `chaos --list`, and the descriptions that it shows. */
 
 import t from "tap";
+import { MODULES } from "../../../modules/index.ts";
 import { purposeIn } from "../../../simulator/scenario/library.ts";
 import { describeList, listScenarios } from "../../../testnet/chaos/list.ts";
+import { loadProcessScenarios } from "../../../testnet/chaos/process_scenarios/all.ts";
 import { modules } from "../../support/simulator.ts";
 
-const scenarios = listScenarios(modules);
+const scenarios = listScenarios(modules, await loadProcessScenarios(MODULES));
 const namesIn = (text: string): readonly string[] => [...text.matchAll(/^ {2}(\w+) /gm)].map(([, name = ""]) => name);
 
 t.test("describeList: ten scenarios for both drivers, or all of them, and no rule numbers", async (t) => {

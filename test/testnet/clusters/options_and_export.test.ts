@@ -5,6 +5,7 @@ import { join } from "node:path";
 import t from "tap";
 import { parse, parseAllDocuments } from "yaml";
 import { chainIdOf } from "../../../crypto/hashes.ts";
+import { settlement } from "../../../modules/settlement/api.ts";
 import { configSchema } from "../../../node/config/config.ts";
 import { readGenesis } from "../../../node/config/genesis_file.ts";
 import { scenario } from "../../../simulator/scenario/build.ts";
@@ -16,7 +17,6 @@ import { exportTestnet } from "../../../testnet/export/command.ts";
 import { parseExportOptions } from "../../../testnet/export/options.ts";
 import { loadTestnetModules, type ModuleService, startModules, type TestnetModule } from "../../../testnet/module_testnet.ts";
 import type { Summary } from "../../../testnet/summary.ts";
-import { settlement } from "../../../types/settlement/settlement.ts";
 import { parseOptions } from "../../support/testnet.ts";
 
 const service: ModuleService = { name: "copier", argumentsOf: ({ nodes, seedFile }) => ["copy", ...nodes, seedFile] };

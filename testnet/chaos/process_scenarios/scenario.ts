@@ -1,5 +1,5 @@
 /** A chaos scenario that no scenario file can express, because it is about which processes exist and which code they run. Each has a file
- *  here and a line in `all.ts`. */
+ *  here and a line in `all.ts`, or stands in the `sim/testnet/chaos.ts` of its module. */
 
 import type { Values } from "../../../types/modules/declaration.ts";
 import type { ChaosRun } from "../../control/live_testnet.ts";

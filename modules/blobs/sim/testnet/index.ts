@@ -2,9 +2,9 @@
 
 import { usageFailure } from "../../../../node/command/failure.ts";
 import { integerOf } from "../../../../node/command/options.ts";
-import { findErasureCode, INSTALL_CODE } from "../../../../node/machine/erasure_code.ts";
 import type { ModuleTestnet } from "../../../../testnet/module_testnet.ts";
-import { VALIDATORS_MIN } from "../../../../types/blobs/layout.ts";
+import { findErasureCode, INSTALL_CODE } from "../../node/erasure_code.ts";
+import { VALIDATORS_MIN } from "../../wire/layout.ts";
 
 export interface BlobSettings {
   readonly mibPerSecond: number;

@@ -3,19 +3,18 @@
 import { randomBytes } from "node:crypto";
 import type { Client } from "../../../../client/modules/client.ts";
 import { ClientError } from "../../../../client/modules/errors.ts";
-import { type ErasureCode, encodeBlob } from "../../../../crypto/blobs/coding.ts";
 import { useHashPairs } from "../../../../crypto/hashes.ts";
 import { usageFailure } from "../../../../node/command/failure.ts";
-import { loadErasureCode } from "../../../../node/machine/erasure_code.ts";
 import type { ModuleContext, ModuleReport, ModuleRun } from "../../../../testnet/module_testnet.ts";
-import { announceBlob, certifyBlob, type NumberedBlob, readBlob } from "../../../../testnet/modules/blob_steps.ts";
-import { BLOB_BYTES_MAX, VALIDATORS_MIN } from "../../../../types/blobs/layout.ts";
 import { bytesEqual } from "../../../../types/bytes.ts";
-import { ANYBODY } from "../../../../types/namespaces/namespaces.ts";
-import { namespaces } from "../../../namespaces/api.ts";
+import { ANYBODY, namespaces } from "../../../namespaces/api.ts";
 import { createSenders, readValue } from "../../../oracles/sim/testnet/senders.ts";
 import { blobs } from "../../api.ts";
+import { type ErasureCode, encodeBlob } from "../../crypto/coding.ts";
+import { loadErasureCode } from "../../node/erasure_code.ts";
+import { BLOB_BYTES_MAX, VALIDATORS_MIN } from "../../wire/layout.ts";
 import type { BlobSettings } from "./index.ts";
+import { announceBlob, certifyBlob, type NumberedBlob, readBlob } from "./steps.ts";
 
 export interface BlobsSummary {
   readonly certified: number;

@@ -1,15 +1,15 @@
 /** BR64: the lying relayer and the forger of a chaos scenario on real processes, each with the check of what it has achieved. */
 
 import { setTimeout as sleep } from "node:timers/promises";
-import { readRecord } from "../../../../client/bridges/end.ts";
 import type { Client } from "../../../../client/modules/client.ts";
 import type { AcrossFinding } from "../../../../testnet/chaos/across.ts";
 import type { NetworkFiles } from "../../../../testnet/network_files.ts";
-import { type Evidence, evidenceCodec } from "../../../../types/bridges/evidence.ts";
-import type { Packet } from "../../../../types/bridges/packet.ts";
-import { VALID_MS_DEFAULT } from "../../../../types/bridges/terms.ts";
 import type { AccountId } from "../../../../types/ids.ts";
 import { eventsSince } from "../../../oracles/sim/testnet/senders.ts";
+import { readRecord } from "../../client/end.ts";
+import { type Evidence, evidenceCodec } from "../../wire/evidence.ts";
+import type { Packet } from "../../wire/packet.ts";
+import { VALID_MS_DEFAULT } from "../../wire/terms.ts";
 import { AMOUNT_MAX, PARAMETERS } from "../cast.ts";
 import { fetchRelay, forgeRelay, type Lie, liesOf, type TrueRelay } from "./false_relays.ts";
 import { type Both, balancesOf, heldOf, isSoWithin, type Link, orUndefined, type Route, SIDES } from "./link.ts";

@@ -1,11 +1,8 @@
 /** BR63: the `bridge` of a chaos scenario on real processes, with the SDK's clients and relayers. */
 
-import type { RelayerEvent } from "../../../../client/bridges/relayer/events.ts";
-import { type Relayer, startRelayer } from "../../../../client/bridges/relayer/index.ts";
 import type { Client } from "../../../../client/modules/client.ts";
 import { createClient } from "../../../../client/modules/client.ts";
 import { openAccount, transfer } from "../../../../client/operations.ts";
-import { remoteAccountOf } from "../../../../crypto/bridges/packets.ts";
 import { loadBlsSuite } from "../../../../node/machine/bls_suite.ts";
 import type { BridgePlan, RelayerPlan } from "../../../../simulator/scenario/manifest.ts";
 import { createStream } from "../../../../simulator/trace/streams.ts";
@@ -13,10 +10,13 @@ import { type Actor, FEE_ASSET } from "../../../../simulator/workload/genesis.ts
 import type { AcrossClients, AcrossContext, AcrossFinding, ChaosCluster } from "../../../../testnet/chaos/across.ts";
 import { ED25519 } from "../../../../testnet/chaos/chain.ts";
 import { sleepUntil } from "../../../../testnet/chaos/waiting.ts";
-import { encodeCallOperations } from "../../../../types/bridges/packet.ts";
 import { oracles } from "../../../oracles/api.ts";
 import { createSenders, readValue } from "../../../oracles/sim/testnet/senders.ts";
 import { peopleOf } from "../../../venue/sim/index.ts";
+import type { RelayerEvent } from "../../client/relayer/events.ts";
+import { type Relayer, startRelayer } from "../../client/relayer/index.ts";
+import { remoteAccountOf } from "../../crypto/packets.ts";
+import { encodeCallOperations } from "../../wire/packet.ts";
 import { AMOUNT_MAX, BRIDGE, type Cast, castOf, OWN_ASSET, REFILL_SECONDS, VOUCHER } from "../cast.ts";
 import { startLiar, steal, unfinished, unsafe } from "./adversaries.ts";
 import * as links from "./link.ts";

@@ -2,8 +2,6 @@
  *  key files. */
 
 import { join } from "node:path";
-import { failureOf, readRecord, validatorsAt } from "../../../../client/bridges/end.ts";
-import { nextHeadOf } from "../../../../crypto/bridges/packets.ts";
 import { hashHeader, validatorSetContext } from "../../../../crypto/hashes.ts";
 import { rootOf, stateRootOf, tableRootOf } from "../../../../crypto/table_proof.ts";
 import { readKeyFile } from "../../../../node/config/key_store.ts";
@@ -12,10 +10,6 @@ import type { NetworkFiles } from "../../../../testnet/network_files.ts";
 import { TESTNET_PASSPHRASE } from "../../../../testnet/parameters.ts";
 import { assert } from "../../../../types/assert.ts";
 import { blockHeaderCodec } from "../../../../types/blocks/block.ts";
-import { type BridgeRecord, bridges } from "../../../../types/bridges/bridges.ts";
-import type { Evidence, Finality, RelayProofs } from "../../../../types/bridges/evidence.ts";
-import { decodePacket, encodePacket, type Packet } from "../../../../types/bridges/packet.ts";
-import { relayRoute } from "../../../../types/bridges/routes.ts";
 import { bytesEqual, concatBytes, toHex } from "../../../../types/bytes.ts";
 import { type StateRoot, ValidatorIndex } from "../../../../types/ids.ts";
 import { tableLayoutOf } from "../../../../types/modules/table_layout.ts";
@@ -23,6 +17,12 @@ import { MODULE_LEAVES, type TableRecord, tableProofCodec } from "../../../../ty
 import { ballotSigningBytes, domainOf } from "../../../../types/votes/signing.ts";
 import { Signers } from "../../../../types/votes/validator_set.ts";
 import { certificateCodec } from "../../../../types/votes/vote.ts";
+import { type BridgeRecord, bridges } from "../../api.ts";
+import { failureOf, readRecord, validatorsAt } from "../../client/end.ts";
+import { nextHeadOf } from "../../crypto/packets.ts";
+import type { Evidence, Finality, RelayProofs } from "../../wire/evidence.ts";
+import { decodePacket, encodePacket, type Packet } from "../../wire/packet.ts";
+import { relayRoute } from "../../wire/routes.ts";
 import { type Link, otherOf } from "./link.ts";
 
 export interface TrueRelay extends Evidence {

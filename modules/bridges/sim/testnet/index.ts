@@ -3,9 +3,9 @@
 import { usageFailure } from "../../../../node/command/failure.ts";
 import { integerOf } from "../../../../node/command/options.ts";
 import type { ModuleTestnet } from "../../../../testnet/module_testnet.ts";
-import { NO_THAW } from "../../../../types/bridges/bridges.ts";
-import { HOLD_MS_DEFAULT } from "../../../../types/bridges/terms.ts";
-import { REPORTERS_MIN } from "../../../../types/oracles/feeds.ts";
+import { REPORTERS_MIN } from "../../../oracles/wire/feeds.ts";
+import { NO_THAW } from "../../api.ts";
+import { HOLD_MS_DEFAULT } from "../../wire/terms.ts";
 
 interface BridgeSettings {
   /** In each second, over each bridge. */

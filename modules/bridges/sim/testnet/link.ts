@@ -1,7 +1,6 @@
 /** A bridge between two running clusters, as their venues open it and as an outsider reads it. */
 
 import { setTimeout as sleep } from "node:timers/promises";
-import { type End, endOf, proveEnd, readRecord, validatorsAt } from "../../../../client/bridges/end.ts";
 import type { Client } from "../../../../client/modules/client.ts";
 import { ClientError } from "../../../../client/modules/errors.ts";
 import { openAccount, transfer } from "../../../../client/operations.ts";
@@ -9,8 +8,9 @@ import { CommandFailure } from "../../../../node/command/failure.ts";
 import { FEE_ASSET, PREFUNDED_AMOUNT } from "../../../../testnet/parameters.ts";
 import { runningMs } from "../../../../testnet/running_time.ts";
 import type { FundedAccount } from "../../../../testnet/transactions.ts";
-import { isDelivery } from "../../../../types/bridges/packet.ts";
 import { eventsSince, type Senders } from "../../../oracles/sim/testnet/senders.ts";
+import { type End, endOf, proveEnd, readRecord, validatorsAt } from "../../client/end.ts";
+import { isDelivery } from "../../wire/packet.ts";
 
 /** At home, and on the peer. */
 export type Both<Value> = readonly [Value, Value];

@@ -1,8 +1,8 @@
 /** A payer that pays itself over a bridge, half each way, and times each payment until the other chain has proven it (BR60). */
 
-import { endOf, proveEnd, readRecord, WAIT_MS } from "../../../../client/bridges/end.ts";
 import type { Client } from "../../../../client/modules/client.ts";
-import { VALID_MS_DEFAULT } from "../../../../types/bridges/terms.ts";
+import { endOf, proveEnd, readRecord, WAIT_MS } from "../../client/end.ts";
+import { VALID_MS_DEFAULT } from "../../wire/terms.ts";
 import { type Both, isDrained, type Link, orUndefined, otherOf, type Route, requireSoon, SIDES } from "./link.ts";
 
 export interface Payer {

@@ -4,11 +4,11 @@
 import { admitAsset, openMarket, openSubaccount } from "../../../../client/market_operations.ts";
 import { MarketsContext } from "../../../../client/markets/context.ts";
 import type { Client } from "../../../../client/modules/client.ts";
-import { VALID_MS_DEFAULT } from "../../../../types/bridges/terms.ts";
-import { lending } from "../../../../types/lending/lending.ts";
-import { margin } from "../../../../types/margin/margin.ts";
 import { moduleAccountOf } from "../../../../types/modules/table_layout.ts";
+import { lending } from "../../../lending/api.ts";
+import { margin } from "../../../margin/api.ts";
 import { eventsSince, readValue } from "../../../oracles/sim/testnet/senders.ts";
+import { VALID_MS_DEFAULT } from "../../wire/terms.ts";
 import { type Both, type Link, type Route, recordsOf, requireSoon } from "./link.ts";
 
 export interface Pledger {

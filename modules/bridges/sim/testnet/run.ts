@@ -1,6 +1,5 @@
 /** BR60: opens the bridges of a testnet, runs their relayers and traffic, and checks the books of both ends when the run is over. */
 
-import { type Relayer, startRelayer } from "../../../../client/bridges/relayer/index.ts";
 import { loadBlsSuite } from "../../../../node/machine/bls_suite.ts";
 import type { ModuleContext, ModuleReport, ModuleRun } from "../../../../testnet/module_testnet.ts";
 import { operatorOf } from "../../../../testnet/network_files.ts";
@@ -8,6 +7,7 @@ import { FEE_ASSET, PREFUNDED_AMOUNT } from "../../../../testnet/parameters.ts";
 import type { FundedAccount } from "../../../../testnet/transactions.ts";
 import { symbols } from "../../../../types/assets/symbols.ts";
 import { createSenders, quantileOf, type Senders } from "../../../oracles/sim/testnet/senders.ts";
+import { type Relayer, startRelayer } from "../../client/relayer/index.ts";
 import * as links from "./link.ts";
 import { fund, startPayments } from "./payments.ts";
 import { startPledgeRun } from "./pledge_run.ts";

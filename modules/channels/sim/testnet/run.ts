@@ -3,11 +3,7 @@
 
 import { mkdtempSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { systemClock } from "../../../../client/channels/adapters.ts";
-import { expectClientError } from "../../../../client/channels/errors.ts";
-import { type Channel, type ChannelsClient, channels } from "../../../../client/channels/index.ts";
 import type { Client } from "../../../../client/modules/client.ts";
-import { addAmounts, type ChannelAmounts } from "../../../../crypto/channel_state.ts";
 import { createCachedVerifier } from "../../../../ledger/modules/certificates.ts";
 import { CommandFailure } from "../../../../node/command/failure.ts";
 import { loadBlsSuite } from "../../../../node/machine/bls_suite.ts";
@@ -15,7 +11,11 @@ import type { ModuleContext, ModuleReport, ModuleRun } from "../../../../testnet
 import { FEE_ASSET } from "../../../../testnet/parameters.ts";
 import type { FundedAccount } from "../../../../testnet/transactions.ts";
 import { createSenders, quantileOf } from "../../../oracles/sim/testnet/senders.ts";
+import { systemClock } from "../../client/adapters.ts";
+import { expectClientError } from "../../client/errors.ts";
+import { type Channel, type ChannelsClient, channels } from "../../client/index.ts";
 import { nativeSuite, startProvider } from "../../commands/services.ts";
+import { addAmounts, type ChannelAmounts } from "../../crypto/channel_state.ts";
 import { openChannelStore } from "../../node/file_store.ts";
 import type { ChannelSettings } from "./index.ts";
 import { closeStale, type StaleClose } from "./stale_close.ts";

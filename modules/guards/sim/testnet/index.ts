@@ -3,8 +3,8 @@
 import { usageFailure } from "../../../../node/command/failure.ts";
 import { integerOf } from "../../../../node/command/options.ts";
 import type { ModuleTestnet } from "../../../../testnet/module_testnet.ts";
-import { DEFAULT_GUARD_PARAMETERS } from "../../../../types/guards/limits.ts";
 import { perpsOf } from "../../../oracles/sim/testnet/options.ts";
+import { DEFAULT_GUARD_PARAMETERS } from "../../wire/limits.ts";
 
 export interface GuardSettings {
   readonly runaway: number;

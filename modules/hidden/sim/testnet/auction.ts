@@ -2,20 +2,20 @@
  *  auction's (HO24). */
 
 import { formatPrice, formatSize } from "../../../../client/catalog.ts";
-import { POLL_MS, type PoolState } from "../../../../client/hidden/context.ts";
 import { admitAsset, deposit, openMarket, openSubaccount, quoteLayer } from "../../../../client/market_operations.ts";
 import type { ModuleReport } from "../../../../testnet/module_testnet.ts";
 import { FEE_ASSET } from "../../../../testnet/parameters.ts";
 import type { FundedAccount } from "../../../../testnet/transactions.ts";
 import { assert } from "../../../../types/assert.ts";
-import { COLLECT_MS } from "../../../../types/hidden/terms.ts";
 import { markets } from "../../../../types/markets/declaration.ts";
-import { REPORTERS_MIN } from "../../../../types/oracles/feeds.ts";
 import { baseAssetOf, FIRST_PRICE, LOT, TICK_VALUE, UNIT } from "../../../markets/sim/testnet/parameters.ts";
 import { oracles } from "../../../oracles/api.ts";
 import { pause } from "../../../oracles/node/reporter/source.ts";
 import type { FeedsRun } from "../../../oracles/sim/testnet/run.ts";
 import { readValue } from "../../../oracles/sim/testnet/senders.ts";
+import { REPORTERS_MIN } from "../../../oracles/wire/feeds.ts";
+import { POLL_MS, type PoolState } from "../../client/context.ts";
+import { COLLECT_MS } from "../../wire/terms.ts";
 import { equalsPlain, type PlainLimit } from "./plain_auction.ts";
 import { audit, type Delays, delaysOf, openFeed, openPool, type Part, type Traffic, type User } from "./wallets.ts";
 

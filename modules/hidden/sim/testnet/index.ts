@@ -3,8 +3,8 @@
 import { usageFailure } from "../../../../node/command/failure.ts";
 import { integerOf } from "../../../../node/command/options.ts";
 import type { ModuleTestnet } from "../../../../testnet/module_testnet.ts";
-import { AUCTION_ORDERS_MIN, PATIENCE_MS } from "../../../../types/hidden/terms.ts";
-import { REPORTERS_MIN } from "../../../../types/oracles/feeds.ts";
+import { REPORTERS_MIN } from "../../../oracles/wire/feeds.ts";
+import { AUCTION_ORDERS_MIN, PATIENCE_MS } from "../../wire/terms.ts";
 
 export interface HiddenSettings {
   readonly orders: number;

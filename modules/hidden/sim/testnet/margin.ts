@@ -2,19 +2,19 @@
  *  their bands, and a taker takes over what lapses. */
 
 import { formatSize } from "../../../../client/catalog.ts";
-import type { HiddenKeeperEvent } from "../../../../client/hidden/bands.ts";
-import { priceOfValue } from "../../../../client/hidden/views.ts";
 import { admitAsset } from "../../../../client/market_operations.ts";
 import type { ModuleReport } from "../../../../testnet/module_testnet.ts";
 import { FEE_ASSET } from "../../../../testnet/parameters.ts";
 import type { FundedAccount } from "../../../../testnet/transactions.ts";
 import { assert } from "../../../../types/assert.ts";
-import { DEFAULT_CONTRACT_FEES } from "../../../../types/margin/contracts.ts";
-import { REPORTERS_MIN } from "../../../../types/oracles/feeds.ts";
 import { margin } from "../../../margin/api.ts";
 import { CAP_UNITS, INITIAL_PPM, stepsAt } from "../../../margin/sim/testnet/parameters.ts";
+import { DEFAULT_CONTRACT_FEES } from "../../../margin/wire/contracts.ts";
 import { UNIT } from "../../../markets/sim/testnet/parameters.ts";
 import { eventsSince, readValue } from "../../../oracles/sim/testnet/senders.ts";
+import { REPORTERS_MIN } from "../../../oracles/wire/feeds.ts";
+import type { HiddenKeeperEvent } from "../../client/bands.ts";
+import { priceOfValue } from "../../client/views.ts";
 import type { HiddenSettings } from "./index.ts";
 import { audit, type Delays, delaysOf, openFeed, openPool, type Part, type Traffic, type User } from "./wallets.ts";
 

@@ -1,9 +1,5 @@
 /** The wallets of a testnet's traffic, which use the SDK as a user's program does, and HO24 the audit that knows all their secrets. */
 
-import { HiddenContext } from "../../../../client/hidden/context.ts";
-import { type HiddenClient, hidden } from "../../../../client/hidden/index.ts";
-import type { StoredPool } from "../../../../client/hidden/views.ts";
-import { equityAt, leastEquity } from "../../../../client/hidden/wallet.ts";
 import type { Client, ClientExtension } from "../../../../client/modules/client.ts";
 import { ClientError } from "../../../../client/modules/errors.ts";
 import { CommandFailure } from "../../../../node/command/failure.ts";
@@ -11,14 +7,18 @@ import { loadBlsSuite } from "../../../../node/machine/bls_suite.ts";
 import type { ModuleContext, ModuleReport } from "../../../../testnet/module_testnet.ts";
 import { operatorOf } from "../../../../testnet/network_files.ts";
 import type { FundedAccount } from "../../../../testnet/transactions.ts";
-import type { ListedPool } from "../../../../types/hidden/pool_list.ts";
 import { moduleAccountOf } from "../../../../types/modules/table_layout.ts";
-import { encodeReporters, JUMP_PPM_DEFAULT } from "../../../../types/oracles/feeds.ts";
 import { entriesOf } from "../../../margin/sim/testnet/conserved.ts";
 import { oracles } from "../../../oracles/api.ts";
 import { runReporters } from "../../../oracles/sim/testnet/run.ts";
 import { createSenders, quantileOf, readValue, type Senders } from "../../../oracles/sim/testnet/senders.ts";
+import { encodeReporters, JUMP_PPM_DEFAULT } from "../../../oracles/wire/feeds.ts";
 import { hidden as api } from "../../api.ts";
+import { HiddenContext } from "../../client/context.ts";
+import { type HiddenClient, hidden } from "../../client/index.ts";
+import type { StoredPool } from "../../client/views.ts";
+import { equityAt, leastEquity } from "../../client/wallet.ts";
+import type { ListedPool } from "../../wire/pool_list.ts";
 
 /** `secrets` reads the wallet in grains and lots. */
 export type User = Client & { readonly hidden: HiddenClient; readonly secrets: HiddenContext };

@@ -1,6 +1,6 @@
 /** Profit that waits in the model (X160), and its terms (X161). */
 
-import { PROFIT_TERMS } from "../../../../types/margin/contracts.ts";
+import { PROFIT_TERMS } from "../../wire/contracts.ts";
 import { equityOf, max, min } from "./amounts.ts";
 import type { Account, Input, Model, Result, Store } from "./store.ts";
 

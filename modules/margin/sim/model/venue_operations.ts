@@ -1,8 +1,8 @@
 /** The model's operations on contracts and funds: listing, terms and settling (X29, X36, X90), gifts (X45) and the venue's fees (X91). */
 
-import { PROFIT_TERMS, parseContractList } from "../../../../types/margin/contracts.ts";
 import { GONE_REASONS } from "../../../../types/markets/market_event.ts";
 import { MARKET_STATES } from "../../../../types/markets/markets.ts";
+import { PROFIT_TERMS, parseContractList } from "../../wire/contracts.ts";
 import { addAccount } from "./account_operations.ts";
 import { positionOf, sum } from "./amounts.ts";
 import { addHeld, credit, HELD_END, putPosition } from "./changes.ts";

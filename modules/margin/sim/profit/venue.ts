@@ -3,12 +3,12 @@
 
 import { assert } from "../../../../types/assert.ts";
 import { ALL_MARKETS, type Side } from "../../../../types/markets/markets.ts";
-import { encodeStrikes, encodeSurfaces, REPORT_SURFACES_MAX, SURFACE_POINTS } from "../../../../types/options/series.ts";
-import { encodePrices } from "../../../../types/oracles/feeds.ts";
 import { guards } from "../../../guards/api.ts";
 import { lending } from "../../../lending/api.ts";
 import { options } from "../../../options/api.ts";
+import { encodeStrikes, encodeSurfaces, REPORT_SURFACES_MAX, SURFACE_POINTS } from "../../../options/wire/series.ts";
 import { oracles } from "../../../oracles/api.ts";
+import { encodePrices } from "../../../oracles/wire/feeds.ts";
 import { margin } from "../../api.ts";
 import { BTC, DOLLAR, op, type order, type Plan, REPORTERS, SPOT, START_PRICE, slotsOf, USD } from "../world.ts";
 import { type Block, eventsOf, filledOf, SearchChain } from "./chain.ts";

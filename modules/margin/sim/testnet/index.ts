@@ -1,9 +1,9 @@
 /** Margin's part of a testnet: perpetuals on the oracles' feeds, with automatic traders, and a check that their money is conserved. */
 
 import type { ModuleTestnet } from "../../../../testnet/module_testnet.ts";
-import { DEFAULT_CONTRACT_FEES } from "../../../../types/margin/contracts.ts";
 import { perpsOf } from "../../../oracles/sim/testnet/options.ts";
 import { TESTNET_FEEDS_MAX } from "../../../oracles/sim/testnet/price_paths.ts";
+import { DEFAULT_CONTRACT_FEES } from "../../wire/contracts.ts";
 import { accountsFor, type PerpSettings } from "./parameters.ts";
 
 export const testnet: ModuleTestnet<PerpSettings> = {

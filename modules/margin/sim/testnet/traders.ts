@@ -5,11 +5,11 @@ import { placeOrder, quoteLayer } from "../../../../client/market_operations.ts"
 import type { Client } from "../../../../client/modules/client.ts";
 import type { ModuleClient } from "../../../../client/modules/interface.ts";
 import { FEE_ASSET } from "../../../../testnet/parameters.ts";
-import { WHOLE_SHARE_PPM } from "../../../../types/margin/contracts.ts";
 import type { Operation } from "../../../../types/transactions/transaction.ts";
 import { UNIT } from "../../../markets/sim/testnet/parameters.ts";
 import type { Senders } from "../../../oracles/sim/testnet/senders.ts";
 import type { margin } from "../../api.ts";
+import { WHOLE_SHARE_PPM } from "../../wire/contracts.ts";
 import { ACTS_KEPT_MAX, type Act } from "./delays.ts";
 import { BACKSTOP_UNITS, QUOTE_UNITS, STAKE_UNITS, TAKE_UNITS } from "./parameters.ts";
 

@@ -2,12 +2,11 @@
 
 import type { Client } from "../../../../client/modules/client.ts";
 import { ClientError } from "../../../../client/modules/errors.ts";
-import { type NamespaceClient, type NamespaceFollowOptions, namespace } from "../../../../client/namespaces/index.ts";
 import { loadBlsSuite } from "../../../../node/machine/bls_suite.ts";
 import type { ModuleContext, ModuleReport, ModuleRun } from "../../../../testnet/module_testnet.ts";
-import { ANYBODY } from "../../../../types/namespaces/namespaces.ts";
 import { createSenders, readValue, type Senders } from "../../../oracles/sim/testnet/senders.ts";
-import { namespaces } from "../../api.ts";
+import { ANYBODY, namespaces } from "../../api.ts";
+import { type NamespaceClient, type NamespaceFollowOptions, namespace } from "../../client/index.ts";
 import { BundleTally } from "../bundle_tally.ts";
 import type { NamespaceSettings } from "./index.ts";
 

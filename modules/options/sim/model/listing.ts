@@ -1,8 +1,8 @@
 /** Listing, early settlement (X93) and reports (X33) in the model. */
 
 import { GONE_REASONS } from "../../../../types/markets/market_event.ts";
-import { decodeSurfaces, decodeWords } from "../../../../types/options/series.ts";
 import type { Contract, Series, SeriesRules } from "../../../margin/sim/model/store.ts";
+import { decodeSurfaces, decodeWords } from "../../wire/series.ts";
 import { isListed, update } from "./marks.ts";
 import { type Expiry, type Input, type Model, type Report, type Result, seriesOf, termsOf } from "./store.ts";
 

@@ -1,11 +1,11 @@
 /** Surfaces, forwards and marks in the model (X33, X94 to X96), and the settlement of series. */
 
 import { GONE_REASONS } from "../../../../types/markets/market_event.ts";
-import { ln, price, sqrt } from "../../../../types/options/black.ts";
 import { lotNotionalOf, max, positionOf, sum } from "../../../margin/sim/model/amounts.ts";
 import { passToFund } from "../../../margin/sim/model/changes.ts";
 import { hasOrdersIn } from "../../../margin/sim/model/marks.ts";
 import type { Contract, Prices, SeriesRules } from "../../../margin/sim/model/store.ts";
+import { ln, price, sqrt } from "../../wire/black.ts";
 import { type Expiry, intrinsicOf, type Model, type Report, seriesOf, termsOf } from "./store.ts";
 import { endRound } from "./vaults.ts";
 

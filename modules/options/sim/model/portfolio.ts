@@ -1,9 +1,9 @@
 /** X40 in the model: every margin prices every position in every scenario. */
 
-import { ln, normalCdf, priceAt, sqrt } from "../../../../types/options/black.ts";
 import * as amounts from "../../../margin/sim/model/amounts.ts";
 import { abs, divideUp, forwardOf, isOption, MILLION, max, min, sum } from "../../../margin/sim/model/amounts.ts";
 import type { Account, Contract, Position, Prices, PricesOf } from "../../../margin/sim/model/store.ts";
+import { ln, normalCdf, priceAt, sqrt } from "../../wire/black.ts";
 import { volatilityAt } from "./marks.ts";
 import { type Model, termsOf } from "./store.ts";
 

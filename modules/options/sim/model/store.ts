@@ -3,12 +3,12 @@
 
 import type { ModuleContext, ValuesOf } from "../../../../ledger/modules/interface.ts";
 import type { AccountId } from "../../../../types/ids.ts";
-import type { Surface } from "../../../../types/options/series.ts";
 import { max } from "../../../margin/sim/model/amounts.ts";
 import { SERIES_BRANCHES } from "../../../margin/sim/model/branches.ts";
 import type { Account, Contract, KernelContext, Model as MarginModel, Series } from "../../../margin/sim/model/store.ts";
 import type { options } from "../../api.ts";
 import type { OptionsLimits } from "../../limits.ts";
+import type { Surface } from "../../wire/series.ts";
 
 /** The branches of the rules that the model counts, so that a comparison can show that it has reached them all. */
 export const BRANCHES = [

@@ -1,7 +1,7 @@
 /** The series of a testnet and who trades them. Amounts are in units of the fee asset. */
 
-import { SURFACE_POINTS } from "../../../../types/options/series.ts";
-import { EXPIRY_TIME_OF_DAY_MS } from "../../../../types/options/symbols.ts";
+import { EXPIRY_TIME_OF_DAY_MS } from "../../../../types/markets/series_symbols.ts";
+import { SURFACE_POINTS } from "../../wire/series.ts";
 
 export interface SeriesSettings {
   readonly series: number;

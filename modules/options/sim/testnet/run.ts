@@ -6,13 +6,13 @@ import type { ModuleContext, ModuleReport, ModuleRun } from "../../../../testnet
 import { operatorOf } from "../../../../testnet/network_files.ts";
 import { FEE_ASSET } from "../../../../testnet/parameters.ts";
 import { assert } from "../../../../types/assert.ts";
-import { encodeStrikes } from "../../../../types/options/series.ts";
 import { margin } from "../../../margin/api.ts";
 import { UNIT } from "../../../markets/sim/testnet/parameters.ts";
 import { oracles } from "../../../oracles/api.ts";
 import type { FeedsRun } from "../../../oracles/sim/testnet/run.ts";
 import { createSenders, eventsSince, readValue, type Senders } from "../../../oracles/sim/testnet/senders.ts";
 import { options } from "../../api.ts";
+import { encodeStrikes } from "../../wire/series.ts";
 import { DEPOSIT_UNITS, listingsOf, ROUND_MS, type SeriesSettings, VAULT_UNITS } from "./parameters.ts";
 import { runReporters, startTraders, startVault, type Trader, VAULT_SUBACCOUNT } from "./traders.ts";
 

@@ -3,17 +3,17 @@
 import { placeOrder, quoteLayer } from "../../../../client/market_operations.ts";
 import type { Client } from "../../../../client/modules/client.ts";
 import type { ModuleClient } from "../../../../client/modules/interface.ts";
-import type { Output } from "../../../../client/options/views.ts";
 import { lightPauseMs } from "../../../../testnet/modules/light_pace.ts";
-import { price } from "../../../../types/options/black.ts";
-import { encodeStrikes, encodeSurfaces, REPORT_SURFACES_MAX, VAULT_BATCH_MS_MIN } from "../../../../types/options/series.ts";
-import { volatilityPpmAt, yearsUntil } from "../../../../types/options/surface.ts";
 import { UNIT } from "../../../markets/sim/testnet/parameters.ts";
 import { untilPhase } from "../../../oracles/commands/reporting.ts";
 import { pause } from "../../../oracles/node/reporter/source.ts";
 import type { FeedsRun, RunningFeed } from "../../../oracles/sim/testnet/run.ts";
 import type { Senders } from "../../../oracles/sim/testnet/senders.ts";
 import { options } from "../../api.ts";
+import type { Output } from "../../client/views.ts";
+import { price } from "../../wire/black.ts";
+import { encodeStrikes, encodeSurfaces, REPORT_SURFACES_MAX, VAULT_BATCH_MS_MIN } from "../../wire/series.ts";
+import { volatilityPpmAt, yearsUntil } from "../../wire/surface.ts";
 import { CARRY, QUOTE_UNITS, QUOTED_SERIES_MAX, VOLATILITIES } from "./parameters.ts";
 
 export type Trader = Client & { readonly options: ModuleClient<typeof options> };

@@ -2,7 +2,7 @@
  *  its feed's currency, by a rate from real markets. */
 
 import { meantHint } from "../../../../types/near.ts";
-import { FEED_SYMBOL_RULE, isFeedSymbol } from "../../../../types/oracles/feeds.ts";
+import { FEED_SYMBOL_RULE, isFeedSymbol } from "../../wire/feeds.ts";
 import type { GivenFile, GivenSelector, Refuse } from "./config_schema.ts";
 import { parsePresetPair } from "./preset_config.ts";
 import { PRESETS } from "./presets.ts";

@@ -1,9 +1,9 @@
 /** X106: finds the options of a venue in its JSON, keeps the recent ones, and turns those of one expiry into a surface. */
 
-import { fitSurface, type QuotedVolatility } from "../../../../types/options/fit.ts";
-import { SURFACE_POINTS, VOLATILITY_PPM_MAX, VOLATILITY_PPM_MIN } from "../../../../types/options/series.ts";
-import { yearsUntil } from "../../../../types/options/surface.ts";
-import { parseExpiry } from "../../../../types/options/symbols.ts";
+import { parseExpiry } from "../../../../types/markets/series_symbols.ts";
+import { fitSurface, type QuotedVolatility } from "../../../options/wire/fit.ts";
+import { SURFACE_POINTS, VOLATILITY_PPM_MAX, VOLATILITY_PPM_MIN } from "../../../options/wire/series.ts";
+import { yearsUntil } from "../../../options/wire/surface.ts";
 import { type PathStep, priceAt, valueAt } from "./json_path.ts";
 import { SOURCE_AGE_MS_MAX } from "./price_board.ts";
 

@@ -1,7 +1,7 @@
 /** X183: turns the pairs that a file names at one preset into a source and its selectors. */
 
 import { meantHint } from "../../../../types/near.ts";
-import { isFeedSymbol } from "../../../../types/oracles/feeds.ts";
+import { isFeedSymbol } from "../../wire/feeds.ts";
 import type { GivenPreset, Refuse } from "./config_schema.ts";
 import { PAIRS_MAX, PRESETS, type Preset } from "./presets.ts";
 import type { Definition } from "./source_config.ts";

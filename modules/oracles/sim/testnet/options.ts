@@ -6,8 +6,8 @@ import { durationOf } from "../../../../node/command/duration.ts";
 import { messageOf, systemCodeOf, usageFailure } from "../../../../node/command/failure.ts";
 import { integerOf, type OptionValues } from "../../../../node/command/options.ts";
 import type { ModuleNeeds, PlannedNetwork } from "../../../../testnet/module_testnet.ts";
-import { REPORTERS_MAX, REPORTERS_MIN } from "../../../../types/oracles/feeds.ts";
 import { decodePriceFile } from "../../node/price_file.ts";
+import { REPORTERS_MAX, REPORTERS_MIN } from "../../wire/feeds.ts";
 import { type Replay, replayedFeeds, TESTNET_FEEDS_MAX } from "./price_paths.ts";
 
 export interface FeedSettings {

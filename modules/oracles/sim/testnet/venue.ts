@@ -1,9 +1,9 @@
 /** The feeds of a venue file on a testnet. Its reporters run the real program, on mock sources in place of those that the file names. */
 
-import { oracles } from "../../../../client/oracles/index.ts";
 import { detailsOf, type Venue } from "../../../../node/venue_file/venue.ts";
 import type { VenueContext, VenueTraffic } from "../../../../testnet/venue/traffic.ts";
 import { oracles as declaration } from "../../api.ts";
+import { oracles } from "../../client/index.ts";
 import { runReporter, sendReports } from "../../commands/reporting.ts";
 import { section } from "../../commands/venue_section.ts";
 import type { ReporterConfig } from "../../node/reporter/config.ts";

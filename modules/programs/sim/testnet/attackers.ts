@@ -1,13 +1,13 @@
 /** VM14: deploys compile bombs, endless loops and mutated vaults on a testnet, and keeps calling them with all the fuel that a call may have. */
 
 import type { Client } from "../../../../client/modules/client.ts";
-import { HOSTILE_PROGRAMS, hostileNameOf } from "../../../../types/programs/hostile.ts";
-import { FUEL_MAX } from "../../../../types/programs/limits.ts";
 import type { Operation } from "../../../../types/transactions/transaction.ts";
 import type { Senders } from "../../../oracles/sim/testnet/senders.ts";
 import { programs } from "../../api.ts";
 import { exampleCode } from "../../examples/index.ts";
 import { assemble } from "../../vm/assembler.ts";
+import { HOSTILE_PROGRAMS, hostileNameOf } from "../../wire/hostile.ts";
+import { FUEL_MAX } from "../../wire/limits.ts";
 import { BOMBS, ENDLESS, mutantOf } from "../hostile.ts";
 import { callOf, creationOf, installOf, uploadsOf } from "../operations.ts";
 

@@ -2,8 +2,6 @@
 
 import type { Client } from "../../../../client/modules/client.ts";
 import type { ModuleClient, TableClient } from "../../../../client/modules/interface.ts";
-import { type ProgramClient, program } from "../../../../client/programs/index.ts";
-import { programIdOf } from "../../../../crypto/program_ids.ts";
 import { CommandFailure, messageOf } from "../../../../node/command/failure.ts";
 import type { ModuleContext, ModuleReport, ModuleRun } from "../../../../testnet/module_testnet.ts";
 import { retryAfterStandstill } from "../../../../testnet/running_time.ts";
@@ -13,6 +11,8 @@ import { moduleAccountOf } from "../../../../types/modules/table_layout.ts";
 import { t } from "../../../../types/schema/index.ts";
 import { createSenders, eventsSince, readValue, type Senders } from "../../../oracles/sim/testnet/senders.ts";
 import { programs } from "../../api.ts";
+import { type ProgramClient, program } from "../../client/index.ts";
+import { programIdOf } from "../../crypto/program_ids.ts";
 import { exampleCode } from "../../examples/index.ts";
 import { callOf } from "../operations.ts";
 import { scriptCode, steps } from "../script.ts";

@@ -2,9 +2,9 @@
 
 import type { AccountId } from "../../../../types/ids.ts";
 import type { Values } from "../../../../types/modules/declaration.ts";
-import type { BatchData, InboxEntry } from "../../../../types/rollups/entries.ts";
-import type { BatchRecord, RollupRecord, rollups } from "../../../../types/rollups/rollups.ts";
 import type { InferShape } from "../../../../types/schema/index.ts";
+import type { BatchRecord, RollupRecord, rollups } from "../../api.ts";
+import type { BatchData, InboxEntry } from "../../wire/entries.ts";
 
 /** The response to `stateOf`, with all open claims and disputes. */
 export type ChainView = InferShape<typeof rollups.queries.stateOf.output>;

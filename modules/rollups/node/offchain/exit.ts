@@ -1,12 +1,12 @@
 /** OR9, OR27: the exit that needs nobody. It queues a call, posts it once it is overdue, claims, defends, and collects what the outbox owes
  *  the account. Like a verifier it stores no move. */
 
-import { exitAt, outboxCountOf, proveExit } from "../../../../crypto/rollups/keys.ts";
 import { CommandFailure } from "../../../../node/command/failure.ts";
 import { bytesEqual } from "../../../../types/bytes.ts";
-import { encodeInboxEntry, type InboxEntry, type RollupExit } from "../../../../types/rollups/entries.ts";
+import { exitAt, outboxCountOf, proveExit } from "../../crypto/keys.ts";
 import type { Checkpoint } from "../../replica/checkpoint.ts";
 import type { StepResult } from "../../replica/step.ts";
+import { encodeInboxEntry, type InboxEntry, type RollupExit } from "../../wire/entries.ts";
 import { ChainError, type ChainView } from "./chain.ts";
 import { type DueOperation, Verifier, type VerifierParts } from "./verifier.ts";
 

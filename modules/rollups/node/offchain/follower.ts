@@ -1,19 +1,19 @@
 /** OR22: keeps a replica at the chain's batches. It believes no node and no checkpoint: a batch must match its proven record, and whatever
  *  has no record any more must lead to the proven final root. */
 
-import { callsRootOf } from "../../../../crypto/rollups/calls_root.ts";
-import { isInboxOf } from "../../../../crypto/rollups/inbox_hash.ts";
-import { rootOfTree } from "../../../../crypto/rollups/tree.ts";
 import { CommandFailure } from "../../../../node/command/failure.ts";
 import { assert } from "../../../../types/assert.ts";
 import { bytesEqual } from "../../../../types/bytes.ts";
-import { encodeBatch } from "../../../../types/rollups/batch_bytes.ts";
-import type { BatchData } from "../../../../types/rollups/entries.ts";
-import type { RollupRecord } from "../../../../types/rollups/rollups.ts";
-import { PAGE_BATCHES_MAX } from "../../../../types/rollups/routes.ts";
+import type { RollupRecord } from "../../api.ts";
+import { callsRootOf } from "../../crypto/calls_root.ts";
+import { isInboxOf } from "../../crypto/inbox_hash.ts";
+import { rootOfTree } from "../../crypto/tree.ts";
 import { type Checkpoint, FIRST_CHECKPOINT } from "../../replica/checkpoint.ts";
 import { Replica } from "../../replica/replica.ts";
 import type { Machine, StepResult } from "../../replica/step.ts";
+import { encodeBatch } from "../../wire/batch_bytes.ts";
+import type { BatchData } from "../../wire/entries.ts";
+import { PAGE_BATCHES_MAX } from "../../wire/routes.ts";
 import { ChainError, type ChainView, type Report, type RollupChain } from "./chain.ts";
 import type { Folder } from "./record_file.ts";
 import { type ExportedReplica, ReplicaStore } from "./replica_store.ts";

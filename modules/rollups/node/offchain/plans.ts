@@ -1,14 +1,14 @@
 /** OR24, OR26: the batches that a sequencer has begun and that are not proven posted yet, with the state that they lead to, and their log. */
 
-import { countBytes, countIn, nonceOf } from "../../../../crypto/rollups/keys.ts";
-import type { Tree } from "../../../../crypto/rollups/tree.ts";
 import { assert } from "../../../../types/assert.ts";
 import { concatBytes } from "../../../../types/bytes.ts";
-import { decodeBatch, encodeBatch } from "../../../../types/rollups/batch_bytes.ts";
-import { type BatchData, callAt, declaredFuelOf, decodeCall, type InboxEntry } from "../../../../types/rollups/entries.ts";
-import { CALL_BYTES } from "../../../../types/rollups/terms.ts";
+import { countBytes, countIn, nonceOf } from "../../crypto/keys.ts";
+import type { Tree } from "../../crypto/tree.ts";
 import type { Checkpoint } from "../../replica/checkpoint.ts";
 import { type Entry, type Machine, type StepResult, step } from "../../replica/step.ts";
+import { decodeBatch, encodeBatch } from "../../wire/batch_bytes.ts";
+import { type BatchData, callAt, declaredFuelOf, decodeCall, type InboxEntry } from "../../wire/entries.ts";
+import { CALL_BYTES } from "../../wire/terms.ts";
 import { type Folder, RecordFile } from "./record_file.ts";
 import { headerOf } from "./replica_store.ts";
 

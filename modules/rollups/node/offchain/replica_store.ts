@@ -1,12 +1,12 @@
 /** OR20, OR22: a follower's files: one checkpoint, and the proven batches since then in segments. Also the file that a new verifier takes. */
 
-import { countBytes, countIn } from "../../../../crypto/rollups/keys.ts";
 import { CommandFailure } from "../../../../node/command/failure.ts";
 import { replaceNow } from "../../../../storage/files/files.ts";
 import { asciiBytes, bytesEqual, concatBytes } from "../../../../types/bytes.ts";
-import { decodeBatch, encodeBatch } from "../../../../types/rollups/batch_bytes.ts";
-import type { BatchData, RollupScope } from "../../../../types/rollups/entries.ts";
+import { countBytes, countIn } from "../../crypto/keys.ts";
 import { type Checkpoint, decodeCheckpoint, encodeCheckpoint, FIRST_CHECKPOINT } from "../../replica/checkpoint.ts";
+import { decodeBatch, encodeBatch } from "../../wire/batch_bytes.ts";
+import type { BatchData, RollupScope } from "../../wire/entries.ts";
 import { decodeRecords, encodeRecords, type Folder, RecordFile } from "./record_file.ts";
 
 /** Somebody else's checkpoint and the batches behind it. Nothing of it is verified yet. */

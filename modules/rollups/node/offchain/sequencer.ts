@@ -2,15 +2,15 @@
  *  advance its follower. */
 
 import { sha256 } from "../../../../crypto/hashes.ts";
-import { nonceOf } from "../../../../crypto/rollups/keys.ts";
 import { createRateLimiter, type RateLimiter } from "../../../../p2p/rate_limiter.ts";
 import { fromHex, toHex } from "../../../../types/bytes.ts";
 import { createBoundedMap } from "../../../../types/collections/bounded_map.ts";
-import { callSigningBytes, declaredFuelOf, decodeCall, type InboxEntry, type RollupCall } from "../../../../types/rollups/entries.ts";
-import { receiptSigningBytes } from "../../../../types/rollups/receipts.ts";
-import type { CallRefusal, SequencerReceipt } from "../../../../types/rollups/routes.ts";
-import { BATCH_ENTRIES_MAX, CALL_FUEL_MAX, FUEL_BURST_MS, fuelDrawnBy } from "../../../../types/rollups/terms.ts";
+import { nonceOf } from "../../crypto/keys.ts";
 import { hasRoom, type StepResult } from "../../replica/step.ts";
+import { callSigningBytes, declaredFuelOf, decodeCall, type InboxEntry, type RollupCall } from "../../wire/entries.ts";
+import { receiptSigningBytes } from "../../wire/receipts.ts";
+import type { CallRefusal, SequencerReceipt } from "../../wire/routes.ts";
+import { BATCH_ENTRIES_MAX, CALL_FUEL_MAX, FUEL_BURST_MS, fuelDrawnBy } from "../../wire/terms.ts";
 import { ChainError, type ChainView } from "./chain.ts";
 import { InFlight } from "./in_flight.ts";
 import { dataOf, type Head, type Plan, Plans } from "./plans.ts";

@@ -1,24 +1,16 @@
 /** OR25: the HTTP routes of a sequencer. */
 
 import { Hono } from "hono";
-import { exitAt, nonceOf, outboxCountOf, proveExit } from "../../../../crypto/rollups/keys.ts";
 import { bodyOf } from "../../../../node/rpc/http/body.ts";
 import { badRequest, busy, failureResponse, notFound } from "../../../../node/rpc/http/errors.ts";
 import { mountRoutes, type ServedRoute, serve } from "../../../../node/rpc/http/serve.ts";
 import { createBudget } from "../../../../p2p/rate_limiter.ts";
 import type { AccountId } from "../../../../types/ids.ts";
-import { callAt, isCallable } from "../../../../types/rollups/entries.ts";
-import {
-  callsRoute,
-  type ExitsPage,
-  exitsRoute,
-  nonceRoute,
-  PAGE_EXITS_MAX,
-  sequencerRoute,
-  viewRoute,
-} from "../../../../types/rollups/routes.ts";
-import { BATCH_ENTRIES_MAX, CALL_BYTES, CALL_FUEL_MAX } from "../../../../types/rollups/terms.ts";
+import { exitAt, nonceOf, outboxCountOf, proveExit } from "../../crypto/keys.ts";
 import { step } from "../../replica/step.ts";
+import { callAt, isCallable } from "../../wire/entries.ts";
+import { callsRoute, type ExitsPage, exitsRoute, nonceRoute, PAGE_EXITS_MAX, sequencerRoute, viewRoute } from "../../wire/routes.ts";
+import { BATCH_ENTRIES_MAX, CALL_BYTES, CALL_FUEL_MAX } from "../../wire/terms.ts";
 import type { Report } from "./chain.ts";
 import type { Follower } from "./follower.ts";
 import type { Head } from "./plans.ts";

@@ -2,8 +2,8 @@
  *  process goes on where a killed one has stopped. */
 
 import { createBoundedMap } from "../../../../types/collections/bounded_map.ts";
-import { BATCH_ENTRIES_MAX, fuelDrawnBy, stakeOf } from "../../../../types/rollups/terms.ts";
 import { type Move, nextClaim, nextMoves, type OpenClaim } from "../../replica/moves.ts";
+import { BATCH_ENTRIES_MAX, fuelDrawnBy, stakeOf } from "../../wire/terms.ts";
 import { ChainError, type ChainView, type Clock, isTimed, isUrgent, type Report, type RollupChain, type RollupOperation } from "./chain.ts";
 import type { Follower } from "./follower.ts";
 import { InFlight } from "./in_flight.ts";

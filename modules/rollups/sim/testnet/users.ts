@@ -3,13 +3,13 @@
 import { pause } from "../../../../client/events.ts";
 import { createRouteCaller } from "../../../../client/route_caller.ts";
 import { createEd25519Signer } from "../../../../crypto/ed25519_sodium.ts";
-import { amountBytes } from "../../../../crypto/rollups/keys.ts";
 import type { FundedAccount } from "../../../../testnet/transactions.ts";
 import { concatBytes, fromHex } from "../../../../types/bytes.ts";
 import type { AccountId } from "../../../../types/ids.ts";
-import { type RollupScope, signCall } from "../../../../types/rollups/entries.ts";
-import { callsRoute } from "../../../../types/rollups/routes.ts";
-import { BATCH_ENTRIES_MAX } from "../../../../types/rollups/terms.ts";
+import { amountBytes } from "../../crypto/keys.ts";
+import { type RollupScope, signCall } from "../../wire/entries.ts";
+import { callsRoute } from "../../wire/routes.ts";
+import { BATCH_ENTRIES_MAX } from "../../wire/terms.ts";
 import { FUEL, USERS } from "./settings.ts";
 
 /** In smallest units. Nobody donates, so one is always worth SHARES. */

@@ -5,8 +5,8 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { Client } from "../../../../client/modules/client.ts";
 import { ClientError, inputError, orThrow } from "../../../../client/modules/errors.ts";
 import { formatDuration } from "../../../../node/command/duration.ts";
-import { type BridgeRecord, bridges } from "../../../../types/bridges/bridges.ts";
-import { isBridgeName } from "../../../../types/bridges/terms.ts";
+import { type BridgeRecord, bridges } from "../../../bridges/api.ts";
+import { isBridgeName } from "../../../bridges/wire/terms.ts";
 import { BREAK_CLASSES, type BreakClass } from "../../books/compare.ts";
 import { plural, type Report, type ReportedBook, type ReportedDifference } from "../books/report_data.ts";
 

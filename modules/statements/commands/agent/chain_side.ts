@@ -2,15 +2,15 @@
 
 import type { Asset } from "../../../../client/modules/assets.ts";
 import { ClientError } from "../../../../client/modules/errors.ts";
-import type { Statement, StatementsClient } from "../../../../client/statements/index.ts";
 import { toHex } from "../../../../types/bytes.ts";
 import type { AccountId } from "../../../../types/ids.ts";
 import { encodePayload } from "../../../../types/modules/layout.ts";
-import { type Moved, statements } from "../../../../types/statements/statements.ts";
+import { type Moved, statements } from "../../api.ts";
 import type { Book } from "../../books/book.ts";
 import { chainBookOf } from "../../books/chain_book.ts";
 import type { Comparison } from "../../books/compare.ts";
 import type { BookAsset } from "../../books/reading.ts";
+import type { Statement, StatementsClient } from "../../client/index.ts";
 
 export interface ChainSide {
   readonly book: Book;

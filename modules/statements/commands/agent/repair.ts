@@ -2,7 +2,7 @@
  *  BR23 The repairs of any 24 hours stay within the limit. */
 
 import type { AccountId } from "../../../../types/ids.ts";
-import type { Moved } from "../../../../types/statements/statements.ts";
+import type { Moved } from "../../api.ts";
 import { DAY_MS, type Entry } from "../../books/book.ts";
 import { keyOfRepair, type Repair } from "../../books/repairable.ts";
 import type { Journal, JournalRow } from "./journal.ts";

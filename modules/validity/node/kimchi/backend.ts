@@ -2,11 +2,11 @@
  *  public, which is why its version is pinned exactly. */
 
 import { createRequire } from "node:module";
-import { inputCountOf } from "../../../../crypto/validity/circuit.ts";
-import { elementAt, encodeProof, type Point, type ProofParts, pointsIn } from "../../../../crypto/validity/proof_codec.ts";
 import { concatBytes } from "../../../../types/bytes.ts";
-import { bytesOfElement } from "../../../../types/validity/elements.ts";
-import { type Circuit, SHAPES, type Shape } from "../../../../types/validity/shapes.ts";
+import { inputCountOf } from "../../crypto/circuit.ts";
+import { elementAt, encodeProof, type Point, type ProofParts, pointsIn } from "../../crypto/proof_codec.ts";
+import { bytesOfElement } from "../../wire/elements.ts";
+import { type Circuit, SHAPES, type Shape } from "../../wire/shapes.ts";
 import type { Library } from "./library.ts";
 
 export interface NativePoint extends Point {

@@ -2,10 +2,10 @@
  *  process of its own, once. */
 
 import { createRequire } from "node:module";
-import { type Arithmetic, type CircuitValues, constrain, inputCountOf, secretCountOf } from "../../../../crypto/validity/circuit.ts";
-import { encodeProof } from "../../../../crypto/validity/proof_codec.ts";
 import { assert } from "../../../../types/assert.ts";
-import { type Circuit, SHAPES } from "../../../../types/validity/shapes.ts";
+import { type Arithmetic, type CircuitValues, constrain, inputCountOf, secretCountOf } from "../../crypto/circuit.ts";
+import { encodeProof } from "../../crypto/proof_codec.ts";
+import { type Circuit, SHAPES } from "../../wire/shapes.ts";
 import { encodeKey, loadBackend, type NativeProof, partsOfProof, type VerifierIndex } from "./backend.ts";
 import type { Library } from "./library.ts";
 

@@ -4,12 +4,12 @@ import { spawn } from "node:child_process";
 import process from "node:process";
 import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
-import { type CircuitValues, inputCountOf } from "../../../../crypto/validity/circuit.ts";
 import { CommandFailure } from "../../../../node/command/failure.ts";
 import { moduleFile } from "../../../../node/command/module_file.ts";
 import { OWN_RUNTIME, scriptArgs } from "../../../../node/command/runtimes.ts";
 import { fromHex } from "../../../../types/bytes.ts";
-import { type Circuit, LATEST_VERSION, type ShapeName, VERSIONS, type Version } from "../../../../types/validity/shapes.ts";
+import { type CircuitValues, inputCountOf } from "../../crypto/circuit.ts";
+import { type Circuit, LATEST_VERSION, type ShapeName, VERSIONS, type Version } from "../../wire/shapes.ts";
 import { requireLibrary } from "./library.ts";
 
 /** A process that proves batches of one shape. */

@@ -3,9 +3,9 @@
 
 import process from "node:process";
 import { createInterface } from "node:readline";
-import { inputCountOf } from "../../../../crypto/validity/circuit.ts";
 import { toHex } from "../../../../types/bytes.ts";
-import type { Circuit } from "../../../../types/validity/shapes.ts";
+import { inputCountOf } from "../../crypto/circuit.ts";
+import type { Circuit } from "../../wire/shapes.ts";
 import { compile } from "./compile.ts";
 import { requireLibrary } from "./library.ts";
 

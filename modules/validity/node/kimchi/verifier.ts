@@ -2,10 +2,10 @@
  *  process. */
 
 import { Buffer } from "node:buffer";
-import { exampleOf } from "../../../../crypto/validity/example.ts";
-import { decodeProof } from "../../../../crypto/validity/proof_codec.ts";
-import { decodeJob, type Job } from "../../../../crypto/validity/statement.ts";
-import { type Circuit, MODULUS, SHAPES, type ShapeName, VERSIONS, type Version } from "../../../../types/validity/shapes.ts";
+import { exampleOf } from "../../crypto/example.ts";
+import { decodeProof } from "../../crypto/proof_codec.ts";
+import { decodeJob, type Job } from "../../crypto/statement.ts";
+import { type Circuit, MODULUS, SHAPES, type ShapeName, VERSIONS, type Version } from "../../wire/shapes.ts";
 import { loadBackend, nativeProofOf, type VerifierIndex, verifierIndexOf } from "./backend.ts";
 import { requireLibrary } from "./library.ts";
 import * as full1 from "./pinned/full_1.ts";

@@ -3,8 +3,8 @@
 import { usageFailure } from "../../../../node/command/failure.ts";
 import { integerOf } from "../../../../node/command/options.ts";
 import type { ModuleTestnet } from "../../../../testnet/module_testnet.ts";
-import { SHAPES, type ShapeName } from "../../../../types/validity/shapes.ts";
 import { findLibrary, INSTALL_O1JS, requireLibrary } from "../../node/kimchi/library.ts";
+import { SHAPES, type ShapeName } from "../../wire/shapes.ts";
 
 export interface PrivateSettings {
   /** In each proof. */

@@ -3,10 +3,10 @@
 import { spawn } from "node:child_process";
 import process from "node:process";
 import { createInterface } from "node:readline";
-import type { OperatorEvent } from "../../../../client/validity/operator.ts";
 import { CommandFailure } from "../../../../node/command/failure.ts";
 import { commandLineOf, OWN_RUNTIME } from "../../../../node/command/runtimes.ts";
 import { toHex } from "../../../../types/bytes.ts";
+import type { OperatorEvent } from "../../client/operator.ts";
 
 export type PrintedEvent = OperatorEvent | { readonly type: "serving" | "ready" };
 

@@ -6,7 +6,6 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createClient } from "../../../../client/modules/client.ts";
-import { privateTransfers } from "../../../../client/validity/index.ts";
 import { createEd25519Signer } from "../../../../crypto/ed25519_sodium.ts";
 import { messageOf } from "../../../../node/command/failure.ts";
 import { loadBlsSuite } from "../../../../node/machine/bls_suite.ts";
@@ -14,10 +13,11 @@ import type { ModuleContext, ModuleReport, ModuleRun } from "../../../../testnet
 import { operatorOf } from "../../../../testnet/network_files.ts";
 import { FEE_ASSET } from "../../../../testnet/parameters.ts";
 import type { FundedAccount } from "../../../../testnet/transactions.ts";
-import { SHAPES } from "../../../../types/validity/shapes.ts";
 import { pause } from "../../../oracles/node/reporter/source.ts";
 import { quantileOf, readValue } from "../../../oracles/sim/testnet/senders.ts";
 import { validity, validityV1 } from "../../api.ts";
+import { privateTransfers } from "../../client/index.ts";
+import { SHAPES } from "../../wire/shapes.ts";
 import type { PrivateSettings } from "./index.ts";
 import { type OperatorProcess, startOperatorProcess } from "./operator_process.ts";
 

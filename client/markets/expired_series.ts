@@ -1,0 +1,31 @@
+/** X105: names for the series that have expired. The state forgets them, but an account's trades and notices still name their markets. */
+
+import { options as api } from "../../modules/options/api.ts";
+import { type Catalog, isSettled, type MarketInfo, seriesOf } from "../catalog.ts";
+import type { Client } from "../modules/client.ts";
+
+/** Adds these markets where the catalog lacks their terms, from the events of their settlement. One whose event the node no longer has is
+ *  "market 7" and counts in lots and ticks. */
+export async function withExpiredSeries(client: Client, catalog: Catalog, numbers: readonly number[]): Promise<Catalog> {
+  const listed = new Map(catalog.markets.map((each) => [each.market, each]));
+  const contract = catalog.markets.find(({ isContract }) => isContract);
+  if (contract === undefined) return catalog;
+  let minHeight: number | undefined;
+  for (const market of new Set(numbers)) {
+    const known = listed.get(market);
+    if (known !== undefined && !isSettled(known)) continue;
+    // A node writes a block's events after its state has forgotten the series.
+    minHeight ??= (await client.read((rpc) => rpc.status())).executedHeight;
+    const read = await client.use(api).options.events.seriesSettled({ where: { market }, count: 1 }, { minHeight });
+    const terms = read.ok ? read.value.events[0]?.fields : undefined;
+    const perpetual = terms && listed.get(terms.perpetual);
+    listed.set(market, terms && perpetual ? seriesOf(perpetual, terms) : (known ?? unnamed(contract, market)));
+  }
+  return { ...catalog, markets: [...listed.values()] };
+}
+
+function unnamed(contract: MarketInfo, market: number): MarketInfo {
+  const base = { ...contract.base, symbol: "lots", decimals: 0 };
+  const quote = { ...contract.quote, symbol: "ticks", decimals: 0, grainDigits: 0 };
+  return { ...contract, market, symbol: `market ${market}`, base, quote, lot: 1, tickValue: 1 };
+}

@@ -1,0 +1,65 @@
+/** DA1: extending a blob to all its pieces. DA4: rebuilding it from any DATA_PIECES of them. The caller brings the erasure code. */
+
+import { assert } from "../../../types/assert.ts";
+import { concatBytes } from "../../../types/bytes.ts";
+import { BLOB_BYTES_MAX, type Commitment, DATA_PIECES, pieceBytesOf } from "../wire/layout.ts";
+import { type PieceTree, type Run, wholeTreeOf } from "./piece_tree.ts";
+import { countOf, distinctRunsOf } from "./runs.ts";
+
+export interface CodeShape {
+  readonly pieceBytes: number;
+  readonly dataPieces: number;
+  readonly parityPieces: number;
+}
+
+/** A systematic code: the data's pieces come first, then the parity. */
+export interface ErasureCode {
+  parityOf(shape: CodeShape, data: Uint8Array): Uint8Array;
+  /** The data, from `dataPieces` pieces with these ascending indices. */
+  restore(shape: CodeShape, pieces: Uint8Array, indices: Uint16Array): Uint8Array;
+}
+
+export type Rebuilt =
+  /** `tree` has all pieces. */
+  | { readonly type: "blob"; readonly data: Uint8Array; readonly tree: PieceTree }
+  /** The pieces under the root are no encoding of any blob. The runs that were given prove it. */
+  | { readonly type: "void" }
+  | { readonly type: "tooFewPieces" };
+
+/** The tree's `data` is all pieces, which a node takes, and its `root` is what the sender announces. */
+export function encodeBlob(code: ErasureCode, data: Uint8Array, pieces: number): PieceTree {
+  return wholeTreeOf({ size: data.length, pieces }, extend(code, data, pieces));
+}
+
+/** `trees` are proven against the blob's root, as by `provenRunsOf`. */
+export function rebuildBlob(code: ErasureCode, blob: Commitment, trees: readonly PieceTree[]): Rebuilt {
+  const runs = distinctRunsOf(trees);
+  if (countOf(runs) < DATA_PIECES) return { type: "tooFewPieces" };
+  const data = decode(code, blob, runs);
+  const tree = encodeBlob(code, data, blob.pieces);
+  return tree.root === blob.root ? { type: "blob", data, tree } : { type: "void" };
+}
+
+const codeShapeOf = (size: number, pieces: number): CodeShape => ({
+  pieceBytes: pieceBytesOf(size),
+  dataPieces: DATA_PIECES,
+  parityPieces: pieces - DATA_PIECES,
+});
+
+function extend(code: ErasureCode, data: Uint8Array, pieces: number): Uint8Array {
+  assert(data.length > 0 && data.length <= BLOB_BYTES_MAX, "a blob has 1 to BLOB_BYTES_MAX bytes");
+  assert(pieces > DATA_PIECES, "a blob has parity");
+  const shape = codeShapeOf(data.length, pieces);
+  const all = new Uint8Array(pieces * shape.pieceBytes);
+  all.set(data);
+  const paddedBytes = DATA_PIECES * shape.pieceBytes;
+  all.set(code.parityOf(shape, all.subarray(0, paddedBytes)), paddedBytes);
+  return all;
+}
+
+function decode(code: ErasureCode, { size, pieces }: Commitment, runs: readonly Run[]): Uint8Array {
+  const indices = Uint16Array.from(runs.flatMap(({ start, count }) => Array.from({ length: count }, (_, offset) => start + offset)));
+  const given = concatBytes(runs.map(({ data }) => data));
+  const hasParity = indices.at(-1) !== DATA_PIECES - 1;
+  return (hasParity ? code.restore(codeShapeOf(size, pieces), given, indices) : given).subarray(0, size);
+}

@@ -1,0 +1,119 @@
+/** DA11 on real processes: validators lose the pieces of blobs, and a sender encodes one badly. Both need the erasure code. */
+
+import { readdirSync, rmSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { createClient } from "../../../../client/modules/client.ts";
+import { createEd25519Signer } from "../../../../crypto/ed25519_sodium.ts";
+import { CommandFailure } from "../../../../node/command/failure.ts";
+import { createStream } from "../../../../simulator/trace/streams.ts";
+import type { ProcessScenario, Stage } from "../../../../testnet/chaos/process_scenarios/scenario.ts";
+import { assert } from "../../../../types/assert.ts";
+import { bytesEqual } from "../../../../types/bytes.ts";
+import { ANYBODY, namespaces } from "../../../namespaces/api.ts";
+import { type ErasureCode, encodeBlob } from "../../crypto/coding.ts";
+import { wholeTreeOf } from "../../crypto/piece_tree.ts";
+import { loadErasureCode, requireErasureCode } from "../../node/erasure_code.ts";
+import { piecesOf } from "../../wire/layout.ts";
+import { announceBlob, certifyBlob, type NumberedBlob, readBlob, sampleBlob } from "./steps.ts";
+
+const NAME = "blobs";
+const BLOB_BYTES = 300_000;
+const SHARED = {
+  validators: 4,
+  takesCheckout: false,
+  loadedModule: "blobs",
+  parameters: { certifyMs: 60_000, keepMs: 3_600_000 },
+} as const;
+
+const withhold: ProcessScenario = {
+  ...SHARED,
+  name: "withhold",
+  purpose: "A signer loses its pieces of blobs: all still read and sample them. Then a second one does, and sampling must fail.",
+  prepare: () =>
+    scriptOf(async (stage, { put, expect }) => {
+      await stage.act("kill V3, so that a bare quorum signs", [3], processCommand("kill", 3));
+      const [first, second] = [await put(), await put()];
+      await stage.act("restart V3", [3], processCommand("restart", 3));
+      await stage.act("kill and restart V1", [1], processCommand("kill", 1), processCommand("restart", 1));
+      await losePieces(stage, 0);
+      await stage.goOn();
+      await expect(first, { read: "same", sampled: ["passed"] });
+      await losePieces(stage, 2);
+      // Nodes still have what they have rebuilt of the first.
+      await expect(second, { read: "unavailable", sampled: ["unavailable"] });
+    }),
+};
+
+const badBlob: ProcessScenario = {
+  ...SHARED,
+  name: "bad_blob",
+  purpose: "One parity bit of a blob is wrong: it is void for every reader, whichever validators serve it, and the next blob is read.",
+  prepare: () =>
+    scriptOf(async (stage, { put, expect }) => {
+      const [bad, good] = [await put((pieces) => pieces.with(-1, (pieces.at(-1) as number) ^ 1)), await put()];
+      await stage.goOn();
+      await expect(bad, { read: "void", sampled: ["passed", "void"] });
+      // V3 holds the wrong bit, so no reader sees it from here on.
+      await stage.act("kill V3", [3], processCommand("kill", 3));
+      await expect(bad, { read: "void", sampled: ["passed", "void"] });
+      await expect(good, { read: "same", sampled: ["passed"] });
+      await stage.act("restart V3", [3], processCommand("restart", 3));
+      await stage.goOn();
+    }),
+};
+
+type PutBlob = NumberedBlob & { readonly data: Uint8Array };
+
+interface Blobs {
+  put(change?: (pieces: Uint8Array) => Uint8Array): Promise<PutBlob>;
+  /** Reads and samples it at every validator that is up. */
+  expect(blob: PutBlob, expected: { readonly read: string; readonly sampled: readonly string[] }): Promise<void>;
+}
+
+const processCommand = (act: "kill" | "restart", validator: number) => ({ type: "process", act, validator });
+
+const urlsOf = async (stage: Stage): Promise<readonly string[]> =>
+  (await stage.status()).validators.flatMap(({ state, rpc }) => (state === "up" && rpc !== null ? rpc : []));
+
+function scriptOf(tell: (stage: Stage, blobs: Blobs) => Promise<void>): ReturnType<ProcessScenario["prepare"]> {
+  requireErasureCode();
+  return { tell: async (stage) => tell(stage, await blobsOf(stage, await loadErasureCode())) };
+}
+
+async function blobsOf(stage: Stage, code: ErasureCode): Promise<Blobs> {
+  const { genesis, devAccounts = [], accounts } = stage.files;
+  const [[url], [sender], stream] = [await urlsOf(stage), [...devAccounts, ...accounts], createStream(0, "blobs")];
+  assert(url !== undefined && sender !== undefined, "a started testnet has a validator and an account");
+  const client = createClient({ url, account: { id: sender.account, sign: createEd25519Signer(sender.seed) } });
+  await client.send([client.use(namespaces).namespaces.operations.open({ name: NAME, writer: ANYBODY })], { urgent: true });
+  return {
+    async put(change = (same) => same) {
+      const [data, pieces] = [stream.bytes(BLOB_BYTES), piecesOf(genesis.validators)];
+      const tree = wholeTreeOf({ size: BLOB_BYTES, pieces }, change(encodeBlob(code, data, pieces).data));
+      const blob = await announceBlob(client, { name: NAME, size: BLOB_BYTES, epoch: genesis.epoch, tree });
+      const result = blob === undefined ? "noNumber" : await certifyBlob(client, url, blob, tree);
+      if (blob === undefined || result !== "certified") throw new CommandFailure("liveness", `a blob was not certified: ${result}`);
+      return { ...blob, data };
+    },
+    async expect(blob, expected) {
+      await stage.act(`read and sample blob ${blob.number} at every validator`, []);
+      for (const at of await urlsOf(stage)) {
+        const [result, sampled] = [await readBlob(code, at, blob), await sampleBlob(at, blob)];
+        const read = typeof result === "string" ? result : bytesEqual(result, blob.data) ? "same" : "other data";
+        if (read === expected.read && expected.sampled.includes(sampled)) continue;
+        const detail = `DA11: at ${at}, reading blob ${blob.number} gives "${read}" and sampling "${sampled}"`;
+        throw new CommandFailure("liveness", `${detail}; expected are "${expected.read}" and "${expected.sampled.join('" or "')}"`);
+      }
+    },
+  };
+}
+
+async function losePieces(stage: Stage, validator: number): Promise<void> {
+  await stage.act(`V${validator} loses its pieces`, [validator]);
+  const data = join(dirname(stage.files.validators[validator]?.configPath ?? ""), "data");
+  const folder = readdirSync(data).find((name) => name.startsWith("blobs-"));
+  assert(folder !== undefined, "a validator with blobs has a directory for them");
+  for (const name of readdirSync(join(data, folder))) rmSync(join(data, folder, name));
+}
+
+export const chaos: readonly ProcessScenario[] = [withhold, badBlob];

@@ -1,0 +1,124 @@
+/** `createClient(…).use(margin)`: perpetuals in symbols and decimals. The methods throw ClientError. Receipts and `provePosition` are
+ *  proven; all else that is read is one node's word (CL6). */
+
+import { findMarket } from "../../../client/catalog.ts";
+import type { MarketName } from "../../../client/markets/context.ts";
+import { type IcebergProgress, type IcebergRequest, runIceberg } from "../../../client/markets/iceberg.ts";
+import { type CancelRequest, cancel } from "../../../client/markets/orders.ts";
+import { type QuoteRequest, type QuoteResult, quote } from "../../../client/markets/quotes.ts";
+import { type OpenOrderView, openOrderViewOf } from "../../../client/markets/views.ts";
+import type { ClientExtension } from "../../../client/modules/client.ts";
+import type { ModuleClient, ProvableReceipt, ReadOptions, Receipt } from "../../../client/modules/interface.ts";
+import type { margin as api } from "../api.ts";
+import type { MarginDeposit, MarginMode, MarginRequest, Moved } from "./accounts.ts";
+import * as accounts from "./accounts.ts";
+import { MarginContext, type OfAnyAccount } from "./context.ts";
+import * as orders from "./orders.ts";
+import { type ProfitsClient, profitsClientOf } from "./profits.ts";
+import * as reads from "./reads.ts";
+import { type ContractsClient, contractsClientOf } from "./venue.ts";
+import { type AccountAtRisk, type ContractView, contractViewOf, type HealthView, type PositionView, type TriggerView } from "./views.ts";
+
+/** A contract is named by its symbol, such as "BTC-PERP", or by its market's number. `subaccount` defaults to 1 everywhere. */
+export interface MarginClient extends ContractsClient, ProfitsClient {
+  /** All perpetuals with their marks, rates, open interest and funds. `client.markets` has their books, tickers and candles. */
+  contracts(): Promise<readonly ContractView[]>;
+  contract(market: MarketName): Promise<ContractView>;
+
+  /** Moves money from the account into a margin account, and opens that if it is new. */
+  deposit(deposit: MarginDeposit): Promise<Moved>;
+  /** `amount` may be "all", which is what `health` calls withdrawable. */
+  withdraw(withdrawal: MarginRequest<{ readonly amount: string }>): Promise<Moved>;
+  /** Moves margin to another subaccount of the same owner, and opens that if it is new. `mode` sets the mode of that one. */
+  move(move: MarginRequest<{ readonly amount: string; readonly to: number; readonly mode?: MarginMode | undefined }>): Promise<Moved>;
+  /** An isolated account has at most one position, so that position can lose only what this account holds. */
+  setMode(change: MarginRequest<{ readonly mode: MarginMode }>): Promise<Receipt>;
+  /** Lets collateral calls take up to `limit` in all from the free money of the spot subaccount `source` (default: 0). "0" ends that. */
+  setTopUp(terms: MarginRequest<{ readonly limit: string; readonly source?: number | undefined }>): Promise<Receipt>;
+  /** Turns an empty margin account back into a subaccount for spot orders. */
+  closeAccount(account?: MarginRequest): Promise<Receipt>;
+
+  /** Places an order, and returns what became of it in its block. */
+  buy(order: orders.MarginOrder): Promise<orders.MarginOrderResult>;
+  sell(order: orders.MarginOrder): Promise<orders.MarginOrderResult>;
+  /** A reduce-only order against the position. */
+  close(order: orders.Closing): Promise<orders.MarginOrderResult>;
+  /** Trades a size in slices, of which one rests at a time. It runs while the caller reads its progress; leaving the loop cancels it. */
+  iceberg(order: Omit<IcebergRequest, "deposit">): AsyncGenerator<IcebergProgress, void>;
+  /** Replaces the bid and the ask of one layer. A side is cut to what the margin covers. */
+  quote(quote: QuoteRequest): Promise<QuoteResult>;
+  /** Cancels one order, those of one contract, or all. Triggers stay. */
+  cancel(orders?: CancelRequest): Promise<ProvableReceipt>;
+  /** Places a stop or a take-profit order, which takes from the book once the mark reaches its price. Triggers are public. */
+  trigger(trigger: orders.TriggerRequest): Promise<TriggerView & { readonly receipt: Receipt }>;
+  cancelTrigger(trigger: MarginRequest<{ readonly id: number }>): Promise<Receipt>;
+
+  /** Equity, margin, positions and triggers of any margin account. Undefined if the subaccount is none. */
+  health(account?: OfAnyAccount): Promise<HealthView | undefined>;
+  positions(account?: OfAnyAccount): Promise<readonly PositionView[]>;
+  /** A position, or that there is none, and the contract's terms, verified against a state root that the validators certified. */
+  provePosition(position: OfAnyAccount & ReadOptions & { readonly market: MarketName }): Promise<reads.ProvenPosition>;
+  orders(account?: OfAnyAccount): Promise<readonly OpenOrderView[]>;
+  /** The latest collateral calls, top-ups, liquidations and closes without an order, the newest first. */
+  notices(account?: OfAnyAccount): Promise<readonly reads.MarginNotice[]>;
+
+  /** The accounts that are open to takeover, the least healthy first. `count` is at most 1,000; default: 20. */
+  takeovers(options?: { readonly count?: number | undefined }): Promise<readonly AccountAtRisk[]>;
+  /** Takes a share of such an account's positions at the marks, with that share of its equity. */
+  takeOver(takeover: orders.Takeover): Promise<Receipt>;
+  /** Takes up to `size` of the insurance fund's position, at up to half the maintenance rate from the mark. */
+  takeFromFund(purchase: MarginRequest<{ readonly market: MarketName; readonly size: string }>): Promise<Receipt>;
+  /** Leaves a standing offer to take over positions worth up to `cap` in all. "0" withdraws it. */
+  setBackstop(offer: MarginRequest<{ readonly cap: string }>): Promise<Receipt>;
+  /** All standing offers, the strongest first. */
+  backstops(): Promise<readonly reads.BackstopView[]>;
+  /** Open interest, funds, and accounts by their distance to liquidation. `asset` is needed if contracts are quoted in several. */
+  risk(options?: { readonly asset?: string | number | undefined; readonly count?: number | undefined }): Promise<reads.RiskView>;
+
+  /** The module's own operations, tables, queries and events, in ticks, lots and grains. */
+  readonly module: ModuleClient<typeof api>;
+}
+
+/** The extension for perpetuals: `createClient(options).use(margin)`. */
+export const margin: ClientExtension<"margin", MarginClient> = {
+  name: "margin",
+  extend(client) {
+    const context = new MarginContext(client);
+    return {
+      ...contractsClientOf(context),
+      ...profitsClientOf(context),
+      contracts: () => reads.contracts(context),
+      contract: (name) => context.contract(name).then(({ market, stored }) => contractViewOf(market, stored)),
+      deposit: (request) => accounts.deposit(context, request),
+      withdraw: (request) => accounts.withdraw(context, request),
+      move: (request) => accounts.move(context, request),
+      setMode: (request) => accounts.setMode(context, request),
+      setTopUp: (request) => accounts.setTopUp(context, request),
+      closeAccount: (request) => accounts.closeAccount(context, request),
+      buy: (order) => orders.place(context, "buy", order),
+      sell: (order) => orders.place(context, "sell", order),
+      close: (order) => orders.close(context, order),
+      iceberg: (request) => runIceberg(context, request, (side, order) => orders.place(context, side, order)),
+      quote: (request) => quote(context, request),
+      cancel: (request) => cancel(context, request),
+      trigger: (request) => orders.trigger(context, request),
+      cancelTrigger: (request) => orders.cancelTrigger(context, request),
+      health: (account) => reads.health(context, account),
+      positions: async (account) => (await reads.health(context, account))?.positions ?? [],
+      provePosition: (request) => reads.provePosition(context, request),
+      async orders(account = {}) {
+        const { owner, subaccount: number } = await context.accountOf(account);
+        const { orders: open = [] } = (await context.subaccount({ owner, number })) ?? {};
+        return context.lookUp((catalog) => open.map((each) => openOrderViewOf(findMarket(catalog, each.market), each)));
+      },
+      notices: (account) => reads.notices(context, account),
+      takeovers: ({ count } = {}) => reads.takeovers(context, count),
+      takeOver: (request) => orders.takeOver(context, request),
+      takeFromFund: (request) => orders.takeFromFund(context, request),
+      setBackstop: (request) => accounts.setBackstop(context, request),
+      backstops: () => reads.backstops(context),
+      risk: (request) => reads.risk(context, request),
+      module: context.module,
+    };
+  },
+};

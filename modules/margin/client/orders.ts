@@ -1,0 +1,162 @@
+/** Orders, triggers and takeovers in decimals. An agent may send all of them. */
+
+import { findMarket, formatSize, parseSize } from "../../../client/catalog.ts";
+import { placeOrder } from "../../../client/market_operations.ts";
+import { previewOrder } from "../../../client/market_preview.ts";
+import { decimalOf, type MarketName, wholeNumberOf } from "../../../client/markets/context.ts";
+import { modeOf, notSent, type OrderRequest, type OrderResult, outcomeOf } from "../../../client/markets/orders.ts";
+import { asInput } from "../../../client/modules/assets.ts";
+import { checkKeys, inputError } from "../../../client/modules/errors.ts";
+import type { Receipt, TransactionOptions } from "../../../client/modules/interface.ts";
+import { idOf } from "../../../client/modules/session.ts";
+import { parsePercent } from "../../../client/units.ts";
+import { ORDER_ID_MAX, type Side } from "../../../types/markets/markets.ts";
+import { WHOLE_SHARE_PPM } from "../wire/contracts.ts";
+import { keysOf, type MarginRequest } from "./accounts.ts";
+import { flagOf, type MarginContext, type OfMarginAccount, subaccountOf } from "./context.ts";
+import { type TriggerTerms, termsFor, triggerOf } from "./terms.ts";
+import { type TriggerView, triggerViewOf } from "./views.ts";
+
+export interface MarginOrder extends Omit<OrderRequest, "deposit" | "subaccount">, OfMarginAccount {
+  /** The order is cut to the position, so it never opens or reverses one. It needs no margin and has no least value. */
+  readonly reduceOnly?: boolean | undefined;
+}
+
+export type MarginOrderResult = Awaited<ReturnType<typeof outcomeOf>> & Pick<OrderResult, "receipt">;
+
+/** `size` defaults to the whole position. */
+export type Closing = Omit<MarginOrder, "size" | "reduceOnly"> & { readonly size?: string | undefined };
+
+/** `id` is below 2^32, and by default above those of the account's other triggers. */
+export type TriggerRequest = MarginRequest<TriggerTerms & { readonly market: MarketName; readonly id?: number | undefined }>;
+
+export type Takeover = MarginRequest<{
+  /** The account to take from, such as an entry of `takeovers()`. */
+  readonly target: { readonly owner: string; readonly subaccount: number };
+  /** Of its positions and equity; default: "100%". */
+  readonly share?: string | undefined;
+}>;
+
+const ORDER_KEYS = keysOf("market", "size", "price", "slippage", "mode", "id", "tillMs");
+
+let lastOrderId = 0;
+let lastTriggerId = 0;
+
+/** `codes` says what the markets' codes mean for this order. */
+export async function place(
+  context: MarginContext,
+  side: Side,
+  request: MarginOrder,
+  codes?: TransactionOptions["codes"],
+): Promise<MarginOrderResult> {
+  checkKeys(request, [...ORDER_KEYS, "reduceOnly"], `${side}({ market: "BTC-PERP", size: "0.5" })`);
+  const { market: name, size, price, slippage, subaccount, mode: _, id: chosen, tillMs = 0, reduceOnly, ...how } = request;
+  const mode = modeOf(request);
+  if (mode === "fillOrKill") throw inputError("`mode` cannot be fillOrKill for a perpetual, a future or an option. Use immediateOrCancel.");
+  lastOrderId = Math.max(lastOrderId + 1, Date.now());
+  const id = wholeNumberOf(chosen ?? lastOrderId, "id", ORDER_ID_MAX);
+  const order = { side, mode, id, tillMs: wholeNumberOf(tillMs, "tillMs", 2 ** 53), isReduceOnly: flagOf(reduceOnly, "reduceOnly") };
+  const [market, account] = await Promise.all([context.market(name), context.accountOf({ subaccount })]);
+  const [book, { quote, lots: position }] = await Promise.all([
+    context.client.read((rpc) => rpc.book({ market: market.market, depth: 1 })),
+    context.position(account, market.market),
+  ]);
+  if (quote.asset !== market.quote.asset)
+    throw inputError(
+      `${market.symbol} needs margin in ${market.quote.symbol}, and subaccount ${account.subaccount} holds ${quote.symbol}.`,
+    );
+  // The chain would answer "freeTooLow".
+  if (reduceOnly === true && (side === "buy" ? position >= 0 : position <= 0))
+    throw inputError(`A reduce-only order to ${side} needs a ${side === "buy" ? "short" : "long"} position in ${market.symbol}.`);
+  const { ticks, lots } = asInput(() =>
+    previewOrder(termsFor(market, request), {
+      side,
+      size: decimalOf(size, "size"),
+      price: price === undefined ? undefined : decimalOf(price, "price"),
+      slippagePpm: slippage === undefined ? undefined : parsePercent(slippage, "the slippage"),
+      book,
+    }),
+  );
+  const placing = placeOrder({ ...order, subaccount: account.subaccount, market: market.market, price: ticks, size: lots });
+  const receipt = await context.send([placing], {
+    ...how,
+    ...(codes && { codes }),
+    sealed: how.sealed ?? (mode === "postOnly" ? false : undefined),
+  });
+  const placed = { owner: account.owner, number: account.subaccount, id, side, height: receipt.height };
+  return { ...(await outcomeOf(context, market, placed)), receipt };
+}
+
+export async function close(context: MarginContext, request: Closing): Promise<MarginOrderResult> {
+  checkKeys(request, ORDER_KEYS, 'close({ market: "BTC-PERP" })');
+  const [market, account] = await Promise.all([context.market(request.market), context.accountOf(request)]);
+  const { lots } = await context.position(account, market.market);
+  if (lots === 0) throw inputError(`Subaccount ${account.subaccount} has no position in ${market.symbol}.`);
+  const size = request.size ?? formatSize(market, Math.abs(lots));
+  return place(context, lots > 0 ? "sell" : "buy", { ...request, size, reduceOnly: true });
+}
+
+export async function trigger(context: MarginContext, request: TriggerRequest): Promise<TriggerView & { readonly receipt: Receipt }> {
+  const keys = keysOf("market", "kind", "triggerPrice", "side", "size", "limit", "reduceOnly", "id");
+  checkKeys(request, keys, 'trigger({ market: "BTC-PERP", kind: "stop", triggerPrice: "95000" })');
+  const { market: name, kind, triggerPrice, side, size, limit, reduceOnly, id: chosen, subaccount, ...how } = request;
+  const terms = {
+    kind,
+    side,
+    triggerPrice: decimalOf(triggerPrice, "triggerPrice"),
+    size: size === undefined ? undefined : decimalOf(size, "size"),
+    limit: limit === undefined ? undefined : decimalOf(limit, "limit"),
+    reduceOnly: flagOf(reduceOnly, "reduceOnly"),
+  };
+  const [{ market, stored }, account] = await Promise.all([context.contract(name), context.accountOf({ subaccount })]);
+  const { positions, triggers } = await context.funded(account);
+  const position = positions.find((each) => each.market === market.market)?.size ?? 0;
+  const fields = asInput(() => triggerOf(market, terms, { position, mark: stored.mark }));
+  checkTrigger(fields, position);
+  if (chosen === undefined) lastTriggerId = Math.max(lastTriggerId, ...triggers.map(({ id }) => id)) + 1;
+  const id = wholeNumberOf(chosen ?? lastTriggerId, "id", 2 ** 32);
+  const receipt = await context.send([context.module.operations.placeTrigger({ ...fields, id, subaccount: account.subaccount })], how);
+  return { ...triggerViewOf(market, { ...fields, id }), receipt };
+}
+
+/** The chain would accept these, and the trader would rely on a trigger that does not trade. */
+function checkTrigger({ side, kind, isReduceOnly, triggerPrice, limit }: ReturnType<typeof triggerOf>, position: number): void {
+  const sign = side === "buy" ? 1 : -1;
+  if (isReduceOnly && sign * position > 0)
+    throw inputError(`A reduce-only trigger that ${side}s cannot reduce a ${side === "buy" ? "long" : "short"} position.`);
+  if (kind === "stop" && sign * limit < sign * triggerPrice)
+    throw inputError(`The limit of a stop that ${side}s must not be ${side === "buy" ? "below" : "above"} its trigger price.`);
+}
+
+export async function cancelTrigger(context: MarginContext, request: MarginRequest<{ readonly id: number }>): Promise<Receipt> {
+  checkKeys(request, keysOf("id"), "cancelTrigger({ id })");
+  const { id, subaccount: given, ...how } = request;
+  wholeNumberOf(id, "id", 2 ** 32);
+  const account = await context.accountOf({ subaccount: given });
+  const market = (await context.funded(account)).triggers.find((each) => each.id === id)?.market;
+  if (market === undefined) throw notSent("orderNotFound", `The subaccount has no trigger ${id}. It may have fired or ended.`);
+  return context.send([context.module.operations.cancelTrigger({ subaccount: account.subaccount, market, id })], { ...how, urgent: true });
+}
+
+/** FE7: it is sent alone and open, because only then is it urgent. */
+export async function takeOver(context: MarginContext, request: Takeover): Promise<Receipt> {
+  checkKeys(request, keysOf("target", "share"), "takeOver({ target: { owner, subaccount } })");
+  const { target, share = "100%", subaccount: given, ...how } = request;
+  const from = { owner: idOf(target?.owner, "target.owner"), target: subaccountOf(target.subaccount, "target.subaccount") };
+  const sharePpm = /^\s*100(\.0*)?\s*%\s*$/.test(share) ? WHOLE_SHARE_PPM : asInput(() => parsePercent(share, "a share that is not all"));
+  const { subaccount } = await context.accountOf({ subaccount: given });
+  return context.send([context.module.operations.takeOver({ subaccount, ...from, sharePpm })], { ...how, urgent: true });
+}
+
+export async function takeFromFund(
+  context: MarginContext,
+  request: MarginRequest<{ readonly market: MarketName; readonly size: string }>,
+): Promise<Receipt> {
+  checkKeys(request, keysOf("market", "size"), 'takeFromFund({ market: "BTC-PERP", size: "0.5" })');
+  const { market: name, size, subaccount: given, ...how } = request;
+  // A fund also holds the futures and options of accounts that have passed to it.
+  const named = context.lookUp(({ markets }) => findMarket({ markets: markets.filter(({ isContract }) => isContract) }, name, "perpetual"));
+  const [market, { subaccount }] = await Promise.all([named, context.accountOf({ subaccount: given })]);
+  const lots = asInput(() => parseSize(market, decimalOf(size, "size")));
+  return context.send([context.module.operations.takeFromFund({ subaccount, market: market.market, size: lots })], how);
+}

@@ -1,0 +1,56 @@
+/** Turns orders and triggers in decimals into ticks and lots, for the SDK and the dashboard alike. Each function throws InputError. */
+
+import { formatPrice, type MarketInfo, parsePrice, parseSize } from "../../../client/catalog.ts";
+import { priceBeyond } from "../../../client/market_preview.ts";
+import { InputError } from "../../../client/units.ts";
+import type { Side } from "../../../types/markets/markets.ts";
+
+/** Subaccount 0 is left to spot orders, which a margin account cannot place (X30). */
+export const MARGIN_SUBACCOUNT = 1;
+/** Wider than that of a market order, because a stop fires when the price moves fast, and fires only once. */
+export const TRIGGER_SLIPPAGE_PPM = 50_000;
+
+/** X70: a reduce-only order has no least value, so that any position can be closed. */
+export const termsFor = (market: MarketInfo, { reduceOnly }: { readonly reduceOnly?: boolean | undefined }): MarketInfo =>
+  reduceOnly === true ? { ...market, orderValueMin: 0 } : market;
+
+export interface TriggerTerms {
+  readonly kind: "stop" | "takeProfit";
+  /** The mark at which it fires. */
+  readonly triggerPrice: string;
+  /** Both default to what closes the present position. */
+  readonly side?: Side | undefined;
+  readonly size?: string | undefined;
+  /** The worst price at which it trades. Default: 5% beyond the trigger price. */
+  readonly limit?: string | undefined;
+  /** False lets it open or reverse a position. Default: true. */
+  readonly reduceOnly?: boolean | undefined;
+}
+
+/** The fields of `placeTrigger`. `position` is in lots, negative if short, and `mark` in ticks. */
+export function triggerOf(market: MarketInfo, terms: TriggerTerms, { position, mark }: Readonly<Record<"position" | "mark", number>>) {
+  const { kind, side = position > 0 ? "sell" : "buy", reduceOnly: isReduceOnly = true } = terms;
+  if (kind !== "stop" && kind !== "takeProfit") throw new InputError('the kind must be "stop" or "takeProfit"');
+  if (side !== "buy" && side !== "sell") throw new InputError('the side must be "buy" or "sell"');
+  if (position === 0 && (terms.side === undefined || terms.size === undefined))
+    throw new InputError(`there is no position in ${market.symbol}, so the trigger needs a side and a size`);
+  const triggerPrice = priceNamed(market, terms.triggerPrice, "the trigger price");
+  const limit =
+    terms.limit === undefined ? priceBeyond(side, triggerPrice, TRIGGER_SLIPPAGE_PPM) : priceNamed(market, terms.limit, "the limit");
+  const isBelow = (kind === "stop") === (side === "sell");
+  if (isBelow ? triggerPrice >= mark : triggerPrice <= mark) {
+    const name = `${kind === "stop" ? "stop" : "take-profit order"} that ${side}s`;
+    throw new InputError(`the trigger price of a ${name} must be ${isBelow ? "below" : "above"} the mark, ${formatPrice(market, mark)}`);
+  }
+  const size = terms.size === undefined ? Math.abs(position) : parseSize(market, terms.size);
+  return { market: market.market, side, kind, isReduceOnly, triggerPrice, limit, size };
+}
+
+/** With two prices, the message must say which one is wrong. */
+function priceNamed(market: MarketInfo, price: string, name: string): number {
+  try {
+    return parsePrice(market, price);
+  } catch (error) {
+    throw error instanceof InputError ? new InputError(error.message.replace("the price", name)) : error;
+  }
+}

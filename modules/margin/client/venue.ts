@@ -1,0 +1,205 @@
+/** Listing and governing contracts in decimals (X29). An announcement waits for days, so its terms are validated before it is sent. */
+
+import { findTradedAsset, formatGrains, type TradedAsset } from "../../../client/catalog.ts";
+import { decimalOf, type MarketName, SEND_KEYS } from "../../../client/markets/context.ts";
+import { asInput } from "../../../client/modules/assets.ts";
+import { checkKeys, inputError, orThrow } from "../../../client/modules/errors.ts";
+import type { OperationOptions, Receipt } from "../../../client/modules/interface.ts";
+import { digitsOf, formatPercent, InputError, parseCount, parseDecimal, parsePercent, stepOfDecimals } from "../../../client/units.ts";
+import { grainOf } from "../../../types/markets/listing.ts";
+import { type FeedView, oracles } from "../../oracles/client/index.ts";
+import { type Governed, govern } from "../../venue/client/govern.ts";
+import {
+  CAP_UNITS_DEFAULT,
+  DEFAULT_CONTRACT_FEES,
+  FEE_PPM_MAX,
+  INITIAL_PPM_DEFAULT,
+  INITIAL_PPM_MAX,
+  INITIAL_PPM_MIN,
+  SIZE_DECIMALS_MAX,
+} from "../wire/contracts.ts";
+import { grainsOf, grainsOrZeroOf, type MarginContext } from "./context.ts";
+import { proveListing, READ } from "./reads.ts";
+import type { StoredContract } from "./views.ts";
+
+/** What the venue can change later. Rates are percentages such as "10%". */
+export interface ContractTerms {
+  /** From 1% to 50%, and at least the feed's jump limit; default: "10%". Maintenance margin is half of it. */
+  readonly initialRate?: string | undefined;
+  /** On the value of open interest, in the quote asset. Default: ten million dollars' worth. */
+  readonly cap?: string | undefined;
+  /** At most 1%, and a quarter of the initial rate; default: "0.045%". */
+  readonly takerFee?: string | undefined;
+  /** A negative one, such as "-0.002%", is a rebate of at most the taker's fee. Default: "0.01%". */
+  readonly makerFee?: string | undefined;
+}
+
+export interface NewContract extends ContractTerms, OperationOptions {
+  /** The symbol of a price feed, such as "BTC/USD". */
+  readonly feed: string;
+  /** The asset of margin and settlement. Default: the one that the feed's symbol ends with. */
+  readonly asset?: string | number | undefined;
+  /** The step of prices, such as "0.5", and of sizes, such as "0.001". */
+  readonly tick: string;
+  readonly lot: string;
+}
+
+type OfContract<Fields = unknown> = Fields & { readonly market: MarketName } & OperationOptions;
+
+export interface ContractsClient {
+  /** For a key of the venue: lists a perpetual. Like the next two it is announced, unless this key alone may act at once. */
+  openContract(contract: NewContract): Promise<Governed>;
+  /** Terms that are left out stay as they are now, by proof. */
+  setTerms(change: OfContract<ContractTerms>): Promise<Governed>;
+  /** Closes all positions of a halted contract at its last mark, and then its market. */
+  settleContract(contract: OfContract): Promise<Governed>;
+  /** For the guardian: lowers the cap on open interest at once. */
+  lowerCap(change: OfContract<{ readonly cap: string }>): Promise<Receipt>;
+  /** For anybody: pays into a contract's insurance fund. It cannot be taken back. */
+  giveToFund(gift: OfContract<{ readonly amount: string }>): Promise<Receipt>;
+  /** For anybody: pays the venue's part of the trading fees to the venue's account. */
+  collectFees(options?: { readonly asset?: string | number | undefined } & OperationOptions): Promise<Receipt>;
+}
+
+type StoredTerms = Pick<StoredContract, "initialPpm" | "capUnits" | "takerPpm" | "makerPpm" | "rebatePpm">;
+
+const TERMS_KEYS = ["initialRate", "cap", "takerFee", "makerFee", ...SEND_KEYS];
+const DEFAULT_TERMS: StoredTerms = { initialPpm: INITIAL_PPM_DEFAULT, capUnits: CAP_UNITS_DEFAULT, ...DEFAULT_CONTRACT_FEES };
+/** X90 */
+const MARK_END = 2 ** 29;
+const LOT_VALUE_END = 2n ** 40n;
+const CAPS_MAX = 2 ** 50;
+
+export function contractsClientOf(context: MarginContext): ContractsClient {
+  const { operations } = context.module;
+  return {
+    openContract: (request) => openContract(context, request),
+    async setTerms(request) {
+      checkKeys(request, ["market", ...TERMS_KEYS], 'setTerms({ market: "BTC-PERP", cap: "20000000" })');
+      const { market: name, initialRate, cap, takerFee, makerFee, ...how } = request;
+      const change = { initialRate, cap, takerFee, makerFee };
+      if (Object.values(change).every((each) => each === undefined)) throw inputError("Give the initial rate, the cap or a fee.");
+      const { market, stored } = await context.contract(name);
+      const { value: { contracts = [] } = {}, height: minHeight } = orThrow(await context.module.contracts({}), READ);
+      const others = contracts.filter((each) => each.market !== market.market);
+      // The terms that stay are signed too, so the node must not choose them.
+      const [before, feed] = await Promise.all([proveListing(context, market, { minHeight }), feedOf(context, stored.symbol)]);
+      const terms = asInput(() => termsOf(change, { before, quote: market.quote, feed, others }));
+      return govern(context.client, operations.setTerms({ market: market.market, ...terms }), how);
+    },
+    async settleContract(request) {
+      checkKeys(request, ["market", ...SEND_KEYS], 'settleContract({ market: "BTC-PERP" })');
+      const { market: name, ...how } = request;
+      const { market } = await context.contract(name);
+      return govern(context.client, operations.settleContract({ market: market.market }), how);
+    },
+    async lowerCap(request) {
+      checkKeys(request, ["market", "cap", ...SEND_KEYS], 'lowerCap({ market: "BTC-PERP", cap: "1000000" })');
+      const { market: name, cap, ...how } = request;
+      const { market, stored } = await context.contract(name);
+      const capUnits = capOf(market.quote, cap);
+      if (capUnits >= stored.capUnits)
+        throw inputError(`The cap must be below the present one, ${formatGrains(market.quote, stored.capUnits * market.quote.unit)}.`);
+      return context.send([operations.lowerCap({ market: market.market, capUnits })], how);
+    },
+    async giveToFund(request) {
+      checkKeys(request, ["market", "amount", ...SEND_KEYS], 'giveToFund({ market: "BTC-PERP", amount: "200000" })');
+      const { market: name, amount, ...how } = request;
+      const { market, quote } = await context.market(name);
+      return context.send([operations.giveToFund({ market, grains: grainsOf(quote, amount, "amount") })], {
+        ...how,
+        debits: [quote.asset],
+      });
+    },
+    async collectFees(request = {}) {
+      checkKeys(request, ["asset", ...SEND_KEYS], 'collectFees({ asset: "USD" })');
+      const { asset: name, ...how } = request;
+      return context.send([operations.collectFees({ asset: (await context.asset(name)).asset })], how);
+    },
+  };
+}
+
+async function openContract(context: MarginContext, request: NewContract): Promise<Governed> {
+  checkKeys(request, ["feed", "asset", "tick", "lot", ...TERMS_KEYS], 'openContract({ feed: "BTC/USD", tick: "0.5", lot: "0.001" })');
+  const { feed: symbol, asset, tick, lot, initialRate, cap, takerFee, makerFee, ...how } = request;
+  const steps = { tick: decimalOf(tick, "tick"), lot: decimalOf(lot, "lot") };
+  const others = await context.contracts();
+  const feed = await feedOf(context, symbol);
+  const quote = await context.lookUp((catalog) => findTradedAsset(catalog, asset ?? feed.symbol.split("/")[1] ?? ""));
+  if (others.some((each) => each.feed === feed.feed && each.asset === quote.asset))
+    throw inputError(`${feed.symbol} has a perpetual in ${quote.symbol} already. To replace it, settle it first.`);
+  const fields = asInput(() => ({
+    ...listingOf(steps, { quote, feed }),
+    ...termsOf({ initialRate, cap, takerFee, makerFee }, { before: DEFAULT_TERMS, quote, feed, others }),
+  }));
+  return govern(context.client, context.module.operations.openContract(fields), how);
+}
+
+async function feedOf({ client }: MarginContext, symbol: string): Promise<FeedView> {
+  const feeds = client.use(oracles).oracles;
+  const proven = await feeds.feed(symbol);
+  const listed = (await feeds.list()).find(({ feed }) => feed === proven.feed);
+  if (listed === undefined) throw inputError(`The node does not list the feed ${proven.symbol}. Use another node.`);
+  return { ...listed, ...proven };
+}
+
+/** Throws InputError. */
+export function listingOf(
+  given: Readonly<Record<"tick" | "lot", string>>,
+  { quote, feed }: { readonly quote: TradedAsset; readonly feed: Pick<FeedView, "feed" | "decimals" | "price"> },
+) {
+  if (quote.unit === 0) throw new InputError(`${quote.symbol} was admitted without a unit, so no contract can be quoted in it`);
+  const sizeDecimals = Math.min(SIZE_DECIMALS_MAX, digitsOf(parseDecimal(given.lot, "the lot")));
+  const lot = parseCount(given.lot, stepOfDecimals(sizeDecimals), "the lot", 2 ** 52);
+  const tick = parseCount(given.tick, stepOfDecimals(feed.decimals), "the tick", 2 ** 48);
+  const grain = grainOf(quote);
+  const [dividend, divisor] = [
+    BigInt(tick) * BigInt(lot) * grain.denominator,
+    10n ** BigInt(feed.decimals + sizeDecimals) * grain.numerator,
+  ];
+  if (dividend % divisor !== 0n)
+    throw new InputError(`tick times lot must be a multiple of ${formatGrains(quote, 1)} ${quote.symbol}; choose a larger tick or lot`);
+  const mark =
+    feed.price === undefined ? 1 : Math.round(parseCount(feed.price, stepOfDecimals(feed.decimals), "the index", 2 ** 48) / tick);
+  if (mark < 1 || mark >= MARK_END) throw new InputError(`the tick must divide the index, ${feed.price}, into 1 to 2^29 steps`);
+  if ((BigInt(mark) * dividend) / divisor >= LOT_VALUE_END)
+    throw new InputError(`the lot must be worth less than ${formatGrains(quote, LOT_VALUE_END)} ${quote.symbol}`);
+  return { feed: feed.feed, asset: quote.asset, lot, sizeDecimals, tick };
+}
+
+interface Limits {
+  readonly before: StoredTerms;
+  readonly quote: TradedAsset;
+  readonly feed: Pick<FeedView, "jumpLimit">;
+  /** The other contracts of the chain. */
+  readonly others: readonly Pick<StoredContract, "asset" | "capUnits">[];
+}
+
+/** Throws InputError. */
+export function termsOf({ initialRate, cap, takerFee, makerFee }: ContractTerms, { before, quote, feed, others }: Limits): StoredTerms {
+  const initialPpm = initialRate === undefined ? before.initialPpm : parsePercent(initialRate, "the initial rate");
+  const least = Math.max(INITIAL_PPM_MIN, parsePercent(feed.jumpLimit, "the jump limit"));
+  if (initialPpm < least || initialPpm > INITIAL_PPM_MAX)
+    throw new InputError(
+      `the initial rate must be from ${formatPercent(least)} to ${formatPercent(INITIAL_PPM_MAX)}, since the feed's jump limit is ${feed.jumpLimit}`,
+    );
+  const takerPpm = takerFee === undefined ? before.takerPpm : parsePercent(takerFee, "the taker fee");
+  const [, sign, digits = ""] = /^\s*(-?)(.*)$/s.exec(makerFee ?? formatPercent(before.makerPpm - before.rebatePpm)) ?? [];
+  const ppm = parsePercent(digits, "the maker fee");
+  const [makerPpm, rebatePpm] = sign === "-" ? [0, ppm] : [ppm, 0];
+  const feeMax = Math.min(FEE_PPM_MAX, Math.floor(initialPpm / 4));
+  if (Math.max(takerPpm, makerPpm) > feeMax)
+    throw new InputError(`the ${takerPpm > feeMax ? "taker" : "maker"} fee must be at most ${formatPercent(feeMax)} at this initial rate`);
+  if (rebatePpm > takerPpm) throw new InputError(`the maker's rebate must be at most the taker fee, ${formatPercent(takerPpm)}`);
+  const capUnits = cap === undefined ? before.capUnits : capOf(quote, cap);
+  const left = others.reduce((units, each) => units - (each.asset === quote.asset ? each.capUnits : 0), Math.floor(CAPS_MAX / quote.unit));
+  const most = Math.min(left, 2 ** 32 - 1);
+  if (capUnits > most) throw new InputError(`the cap must be at most ${formatGrains(quote, most * quote.unit)} ${quote.symbol}`);
+  return { initialPpm, capUnits, takerPpm, makerPpm, rebatePpm };
+}
+
+export function capOf(quote: TradedAsset, cap: string): number {
+  const grains = grainsOrZeroOf(quote, cap, "cap");
+  if (grains % quote.unit === 0) return grains / quote.unit;
+  throw inputError(`The cap must be a multiple of ${formatGrains(quote, quote.unit)} ${quote.symbol}.`);
+}

@@ -1,0 +1,69 @@
+/** The bounds of contracts that clients need too, and the text of the parameter `contracts` (modules/margin/SPEC.md). */
+
+import { formatPercent, InputError, parsePercent } from "../../../types/assets/units.ts";
+
+export const CONTRACTS_MAX = 256;
+export const POSITIONS_MAX = 64;
+export const TRIGGERS_MAX = 16;
+export const BACKSTOPS_MAX = 256;
+/** The most accounts that a query lists. */
+export const LISTED_ACCOUNTS_MAX = 1_000;
+/** What the parameters of a plan have space for, beside the fees. */
+export const CONTRACT_LIST_BYTES_MAX = 1_000;
+export const SIZE_DECIMALS_MAX = 18;
+export const INITIAL_PPM_MIN = 10_000;
+export const INITIAL_PPM_MAX = 500_000;
+export const INITIAL_PPM_DEFAULT = 100_000;
+export const FEE_PPM_MAX = 10_000;
+export const CAP_UNITS_DEFAULT = 10_000_000;
+/** X44: the share that takes everything. */
+export const WHOLE_SHARE_PPM = 1_000_000;
+/** The upper ends of the bands in which `atRisk` counts accounts, as the move against them that starts their liquidation. */
+export const DISTANCE_BANDS_PPM = [0, 10_000, 20_000, 50_000, 100_000, 200_000] as const;
+
+export const DEFAULT_CONTRACT_FEES = { takerPpm: 450, makerPpm: 100, rebatePpm: 0 } as const;
+
+/** A contract as a plan lists it. */
+export interface ListedContract {
+  /** The symbol of its feed, such as "BTC/USD". */
+  readonly feed: string;
+  /** The number of the quote asset. */
+  readonly asset: number;
+  /** The least size in the underlying, such as "0.001". */
+  readonly lot: string;
+  /** The least step of the price, such as "0.5". */
+  readonly tick: string;
+  readonly initialPpm?: number;
+  /** X37: the cap on the value of open interest, in units of the quote asset. */
+  readonly capUnits?: number;
+}
+
+const ITEM = /^ *([^ :]+):(\d{1,10}):(\d{1,16}(?:\.\d{1,18})?):(\d{1,16}(?:\.\d{1,18})?)(?::([^ :]+)(?::(\d{1,10}))?)? *$/;
+
+/** The parameter `contracts`, as in "BTC/USD:1:0.001:0.5:5%:20000000": feed, asset, lot, tick, initial rate and cap. */
+export function formatContractList(contracts: readonly ListedContract[]): string {
+  const items = contracts.map(({ feed, asset, lot, tick, initialPpm = INITIAL_PPM_DEFAULT, capUnits = CAP_UNITS_DEFAULT }) =>
+    [feed, asset, lot, tick, formatPercent(initialPpm), capUnits].join(":"),
+  );
+  return items.join(",");
+}
+
+/** An item may leave out the cap, or the initial rate and the cap. Throws InputError for another form. Ranges are not validated. */
+export function parseContractList(text: string): readonly Required<ListedContract>[] {
+  return (text.trim() === "" ? [] : text.split(",")).map((item) => {
+    const [, feed, asset, lot, tick, initial, cap] = ITEM.exec(item) ?? [];
+    if (feed === undefined || lot === undefined || tick === undefined) {
+      throw new InputError(
+        'the parameter "contracts" must list feed, asset, lot, tick, rate and cap, as in "BTC/USD:1:0.001:0.5:5%:20000000"',
+      );
+    }
+    const initialPpm = initial === undefined ? INITIAL_PPM_DEFAULT : parsePercent(initial, "an initial rate");
+    return { feed, asset: Number(asset), lot, tick, initialPpm, capUnits: cap === undefined ? CAP_UNITS_DEFAULT : Number(cap) };
+  });
+}
+
+/** X161: no market has this number. With it, `setTerms` sets the time that profit waits and `lowerCap` freezes profit, both for `capUnits`
+ *  seconds. */
+export const PROFIT_TERMS = 2 ** 31;
+/** X161: in whole minutes. `max` also bounds a freeze. */
+export const PROFIT_WAIT_SECONDS = { min: 3_600, default: 4 * 3_600, max: 7 * 86_400 } as const;

@@ -1,0 +1,30 @@
+/** ZK25: money leaves a rollup only into an open account of its owner. A withdrawal that finds none stays in the rollup. */
+
+import { ownOpening } from "../../../client/modules/own_opening.ts";
+import { type Context, type OwnAccount, type Rollup, rawOf } from "./context.ts";
+
+/** Which of the account's `withdrawn` events will be that of a sheet: the one with this index among those above the height. */
+export interface WithdrawalMark {
+  readonly afterHeight: number;
+  readonly index: number;
+}
+
+const EVENTS_MAX = 100;
+
+/** Somebody who was only ever paid inside the rollup has no account in its asset. This is a transaction of its own, as a claim is. */
+export async function openPayout({ client }: Context, { asset }: Rollup, signal: AbortSignal | undefined): Promise<void> {
+  const opening = await ownOpening(client, { asset: asset.asset, signal });
+  if (opening.length > 0) await client.send(opening, { sealed: false, signal });
+}
+
+/** Whether a settled withdrawal was not paid out. It is one node's word, and false if no node has the event. */
+export async function wasKept(context: Context, own: OwnAccount, mark: WithdrawalMark, signal: AbortSignal | undefined): Promise<boolean> {
+  const filter = { where: { owner: own.record.owner }, count: EVENTS_MAX };
+  const page = await rawOf(context, own.rollup).events.withdrawn(filter, { minHeight: own.height, signal });
+  if (!page.ok) return false;
+  const { events, next, fromHeight } = page.value;
+  const later = events.filter(({ height }) => height > mark.afterHeight);
+  const isComplete = later.length < events.length || (next === undefined && fromHeight <= mark.afterHeight + 1);
+  const ours = later.filter(({ fields }) => fields.rollup === own.scope.rollup && fields.id === own.scope.id).reverse();
+  return isComplete && ours[mark.index]?.fields.isPaid === false;
+}

@@ -1,0 +1,45 @@
+/** ZK13 on real processes: the operator of a private rollup dies while it proves, and every owner exits. It needs o1js. */
+
+import { createClient } from "../../../../client/modules/client.ts";
+import { CommandFailure } from "../../../../node/command/failure.ts";
+import type { ProcessScenario } from "../../../../testnet/chaos/process_scenarios/scenario.ts";
+import { until } from "../../../../testnet/chaos/process_scenarios/until.ts";
+import { type RollupRecord, validity } from "../../api.ts";
+
+const [OWNERS, RESTARTED] = [4, 3];
+
+const operatorGone: ProcessScenario = {
+  name: "operator_gone",
+  purpose: "The operator of a private rollup dies while it proves: every owner exits with what the settled transfers left.",
+  validators: 4,
+  takesCheckout: false,
+  traffic: { "private-transfers": "20", "kill-operator": true },
+  load: 2,
+  prepare: () => ({
+    async tell(stage) {
+      const { rollups } = createClient({ url: (await stage.status()).validators[0]?.rpc ?? "" }).use(validity).validity;
+      const isRollup = (isSo: (record: RollupRecord) => boolean) => async () => {
+        const read = await rollups.get({ rollup: 1 });
+        return read.ok && read.value !== undefined && isSo(read.value);
+      };
+      await until(
+        "a batch is settled",
+        isRollup(({ batches }) => batches > 0),
+      );
+      const commands = ["kill", "restart"].map((act) => ({ type: "process", act, validator: RESTARTED }));
+      await stage.act(`kill and restart V${RESTARTED}, which verifies the proof again`, [RESTARTED], ...commands);
+      await until(
+        "the escrow is empty",
+        isRollup(({ escrow }) => escrow === 0n),
+      );
+      const { summary, text = "" } = (await stage.concludeTraffic()).validity ?? {};
+      const { exits, keysShown, conserved } = (summary ?? {}) as Readonly<Record<string, unknown>>;
+      if (exits !== OWNERS || conserved !== true) throw new CommandFailure("crash", `ZK8: the exits have failed: ${text}`);
+      if (keysShown !== 0) throw new CommandFailure("crash", `ZK16: ${keysShown} exits have published a view key`);
+      await stage.act(text, []);
+      await stage.goOn();
+    },
+  }),
+};
+
+export const chaos: readonly ProcessScenario[] = [operatorGone];

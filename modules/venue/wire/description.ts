@@ -1,0 +1,111 @@
+/** Shows an announcement as the operation that it approves, in symbols and decimals. */
+
+import { formatPercent, formatSteps, formatUnits, type Step, stepOfDecimals, trimZeros } from "../../../types/assets/units.ts";
+import { toHex } from "../../../types/bytes.ts";
+import { grainOf } from "../../../types/markets/listing.ts";
+import type { Admission } from "../../../types/markets/markets.ts";
+import type { ModuleApi, Values } from "../../../types/modules/declaration.ts";
+import { type Announced, decodeKeys, isVenueSlot, type VenueOperation, venueOperationOf } from "../../../types/venue/announcement.ts";
+import { PROFIT_TERMS } from "../../margin/wire/contracts.ts";
+
+interface Named {
+  readonly symbol: string;
+  readonly decimals: number;
+}
+
+/** What a chain calls its things. Each lookup returns undefined for one that it does not have. */
+export interface ChainNames {
+  readonly apis: readonly ModuleApi[];
+  /** The assets that the markets have, and then those whose admission is announced. */
+  readonly admissions: readonly Admission[];
+  readonly orderUnitsMin: number;
+  asset(asset: number): Named | undefined;
+  market(market: number): string | undefined;
+  feed(feed: number): Named | undefined;
+}
+
+export interface Description {
+  /** Such as "margin.setTerms". */
+  readonly operation: string;
+  /** Every argument as a name and a text, such as ["initial", "20%"]. */
+  readonly terms: Readonly<Record<string, string>>;
+}
+
+/** X161. */
+const PROFIT_TERM_NAMES: Readonly<Record<string, string>> = { "margin.setTerms": "profitWait", "margin.lowerCap": "profitFreeze" };
+
+export function describeAnnouncement(announced: Announced, names: ChainNames): Description {
+  const onMarkets = venueOperationOf(announced);
+  if (onMarkets !== undefined) return { operation: `markets.${onMarkets.type}`, terms: termsOnMarkets(onMarkets, names) };
+  const api = isVenueSlot(announced) ? undefined : names.apis.find(({ id }) => id === announced.module);
+  const layout = Object.values(api?.operations ?? {})[announced.operation];
+  const values = layout?.bytes === announced.payload.length ? layout.decode(announced.payload, 0) : undefined;
+  if (values === undefined)
+    return { operation: `module ${announced.module}, operation ${announced.operation}`, terms: { payload: toHex(announced.payload) } };
+  const operation = `${api?.name}.${layout?.name}`;
+  const profitTerm = values.market === PROFIT_TERMS ? PROFIT_TERM_NAMES[operation] : undefined;
+  if (profitTerm !== undefined) return { operation, terms: { [profitTerm]: `${values.capUnits} s` } };
+  const terms = Object.keys(values).flatMap((field) => (field === "sizeDecimals" ? [] : [termOf(field, values, names)]));
+  return { operation, terms: Object.fromEntries(terms) };
+}
+
+/** The admissions among these announcements, which later ones may rely on. */
+export const announcedAdmissionsOf = (announcements: readonly Announced[]): readonly Admission[] =>
+  announcements.map(venueOperationOf).flatMap((operation) => (operation?.type === "assetAdmit" ? [operation] : []));
+
+function termsOnMarkets(operation: VenueOperation, names: ChainNames): Description["terms"] {
+  if (operation.type === "marketSet") {
+    const { market, state, batchMs = 0, auctionAtMs = 0 } = operation;
+    const auctions = {
+      ...(batchMs === 0 ? {} : { auctions: `every ${batchMs} ms` }),
+      ...(auctionAtMs === 0 ? {} : { auctionAt: `${auctionAtMs} ms since 1970` }),
+    };
+    return { market: marketText(market, names), state, ...auctions };
+  }
+  if (operation.type === "assetAdmit") {
+    const { symbol = `${operation.asset}`, decimals = 0 } = names.asset(operation.asset) ?? {};
+    const grain = grainOf({ decimals, grainDigits: operation.grainDigits });
+    return {
+      asset: symbol,
+      step: stepsText(1n, grain),
+      minimum: stepsText(BigInt(operation.unit) * BigInt(names.orderUnitsMin), grain),
+    };
+  }
+  const [base, quote] = [operation.base, operation.quote].map((asset) => {
+    const [named, admitted] = [names.asset(asset), names.admissions.find((each) => each.asset === asset)];
+    return named && admitted && { symbol: named.symbol, ...grainOf({ ...named, ...admitted }) };
+  });
+  const number = operation.market === 0 ? {} : { number: `${operation.market}` };
+  const { lot, tickValue } = operation;
+  if (base === undefined || quote === undefined || lot === 0)
+    return { market: `${operation.base}/${operation.quote}`, lot: `${lot} grains`, tickValue: `${tickValue} grains`, ...number };
+  const tick = { numerator: quote.numerator * base.denominator, denominator: quote.denominator * base.numerator * BigInt(lot) };
+  return {
+    market: `${base.symbol}/${quote.symbol}`,
+    tick: stepsText(BigInt(tickValue), tick),
+    lot: stepsText(BigInt(lot), base),
+    ...number,
+  };
+}
+
+/** Goes by the names that the declarations of this release give their fields. Any other field is shown as it is. */
+function termOf(field: string, values: Values, names: ChainNames): readonly [string, string] {
+  const value = values[field];
+  if (value instanceof Uint8Array) {
+    const isAccounts = (field === "keys" || field === "reporters") && value.length % 32 === 0;
+    return [field, isAccounts ? decodeKeys(value).join(" ") : toHex(value)];
+  }
+  if (typeof value !== "number") return [field, String(value)];
+  const { feed, sizeDecimals } = values;
+  const prices = typeof feed === "number" ? names.feed(feed) : undefined;
+  if (field.endsWith("Ppm")) return [field.slice(0, -3), formatPercent(value)];
+  if (field === "market") return [field, marketText(value, names)];
+  if (field === "asset") return [field, names.asset(value)?.symbol ?? `${value}`];
+  if (field === "feed" && prices !== undefined) return [field, prices.symbol];
+  if (field === "tick" && prices !== undefined) return [field, stepsText(BigInt(value), stepOfDecimals(prices.decimals))];
+  return [field, field === "lot" && typeof sizeDecimals === "number" ? formatUnits(value, sizeDecimals) : `${value}`];
+}
+
+const stepsText = (count: bigint, step: Step): string => trimZeros(formatSteps(count, step));
+
+const marketText = (market: number, names: ChainNames): string => names.market(market) ?? `${market}`;
