@@ -6,7 +6,7 @@ import { exitIfUnsupported } from "../node/operator/platform.ts";
 
 // Everything else is imported after this check, because it may not even load on an unsupported platform.
 await exitIfUnsupported();
-const { LARGE_COMMANDS } = await import("./sealstone/large_commands.ts");
+const { LARGE_COMMANDS } = await import("../cli/large_commands.ts");
 
 const given = process.argv.slice(2);
 // `sealstone help testnet` goes to the script too, since only that knows its help.

@@ -40,12 +40,14 @@ export const PREBUILT_FOLDERS: readonly string[] = [
   "simulator",
   "testnet",
   "modules",
+  "integrations",
+  "cli",
   "scripts",
 ];
 
 /** A running validator and its bundler import less than half of the sources. */
 const NODE_FOLDERS = [
-  ...PREBUILT_FOLDERS.filter((folder) => !["client", "simulator", "testnet", "scripts"].includes(folder)),
+  ...PREBUILT_FOLDERS.filter((folder) => !["client", "simulator", "testnet", "integrations", "cli", "scripts"].includes(folder)),
   "scripts/programs",
   "scripts/package",
 ];

@@ -3,14 +3,14 @@
 import { join } from "node:path";
 import process from "node:process";
 import type { Command } from "commander";
+import { LARGE_COMMANDS } from "../../cli/large_commands.ts";
+import { createProgram } from "../../cli/program.ts";
 import { MODULES } from "../../modules/index.ts";
 import { loadCommands } from "../../node/cli/commands.ts";
 import { CommandFailure } from "../../node/command/failure.ts";
 import { OWN_RUNTIME, PROJECT_ROOT, scriptArgs } from "../../node/command/runtimes.ts";
 import { GATE_ENVIRONMENT } from "../gate/environment.ts";
 import { runBounded, runProcess } from "../gate/processes.ts";
-import { LARGE_COMMANDS } from "../sealstone/large_commands.ts";
-import { createProgram } from "../sealstone/program.ts";
 
 export interface HelpText {
   /** The words after `sealstone`. Empty for the program itself. */

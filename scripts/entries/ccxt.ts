@@ -1,8 +1,8 @@
 /** `sealstone/ccxt` for `import`. */
 
 import type { Exchange } from "ccxt";
-import { exchangeClassOf } from "../../client/ccxt/exchange.ts";
-import { type Library, MISSING_LIBRARY, type Params } from "../../client/ccxt/library.ts";
+import { exchangeClassOf } from "../../integrations/ccxt/exchange.ts";
+import { type Library, MISSING_LIBRARY, type Params } from "../../integrations/ccxt/library.ts";
 
 // Only its default export has CCXT's constants.
 const loaded: unknown = await import("ccxt").catch(importInstalled).catch((cause: unknown) => {

@@ -1,8 +1,8 @@
 /** `sealstone/ccxt` for `require`. CCXT has a second build for CommonJS, whose error classes are not those of the first. */
 
 import { createRequire } from "node:module";
-import { exchangeClassOf } from "../../client/ccxt/exchange.ts";
-import { type Library, MISSING_LIBRARY } from "../../client/ccxt/library.ts";
+import { exchangeClassOf } from "../../integrations/ccxt/exchange.ts";
+import { type Library, MISSING_LIBRARY } from "../../integrations/ccxt/library.ts";
 import { findPeer } from "../../node/command/peers.ts";
 
 export const sealstone = exchangeClassOf(requireLibrary());

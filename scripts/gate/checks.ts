@@ -25,7 +25,19 @@ export interface Check {
 }
 
 /** The folders in which typescript-eslint checks promises. */
-const ADAPTER_FOLDERS = ["storage", "p2p", "node", "modules", "client", "simulator", "testnet", "scripts"];
+const ADAPTER_FOLDERS = [
+  "storage",
+  "p2p",
+  "node",
+  "modules",
+  "client",
+  "simulator",
+  "testnet",
+  "cli",
+  "integrations",
+  "examples",
+  "scripts",
+];
 /** Chaos scenarios on real processes. The quick gate's covers messages; these cover connections, processes and a changing validator set. */
 const LONG_SCENARIOS = ["broken_connections", "one_key_twice", "members_partition"];
 /** The projects of these folders have the same options, without the types of any runtime. One program checks what they share only once.

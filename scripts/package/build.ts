@@ -23,8 +23,9 @@ export async function buildPackage(): Promise<void> {
   // The compiler's output goes to standard error, because npm parses our standard output.
   execFileSync(process.execPath, [compiler, "-p", "tsconfig.package.json"], { cwd: PROJECT_ROOT, stdio: ["ignore", 2, 2] });
   for (const folder of readdirSync(TARGET)) copyAssets(folder);
-  // `sealstone init` copies the sources of the examples.
-  cpSync(join(PROJECT_ROOT, "scripts", "examples"), join(TARGET, "scripts", "examples"), { recursive: true });
+  // `sealstone init` copies the sources of the examples. The second folder is a released path.
+  for (const folder of ["examples", join("scripts", "examples")])
+    cpSync(join(PROJECT_ROOT, "examples"), join(TARGET, folder), { recursive: true, filter: (path) => !path.endsWith(".md") });
   for (const file of readdirSync(TARGET, { recursive: true, encoding: "utf8" })) {
     if (file.endsWith(".js")) adapt(join(TARGET, file));
   }

@@ -2,4 +2,4 @@
 
 import { runCommand } from "../../node/command/run.ts";
 
-await runCommand({ name: "sealstone", run: async (args) => (await import("../sealstone/program.ts")).runProgram(args) });
+await runCommand({ name: "sealstone", run: async (args) => (await import("../../cli/program.ts")).runProgram(args) });

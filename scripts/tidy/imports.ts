@@ -21,6 +21,7 @@ const PURE_FOLDERS = [
 const DOMAINS = ["consensus", "engine/mempool", "engine/sealing", "engine/builder", "ledger"];
 const ADAPTERS = ["storage", "p2p"];
 const UP_TO_NODE = [...PURE_FOLDERS, ...ADAPTERS, "node/command", "node"];
+const UP_TO_TESTNET = [...UP_TO_NODE, "client", "node/cli", "simulator", "testnet"];
 
 /** What each folder may import; `typesOnly` through `import type` alone. Folders that are not named here have no place in the map. */
 const MAY_IMPORT: Readonly<Record<string, { readonly values: readonly string[]; readonly typesOnly: readonly string[] }>> = {
@@ -37,8 +38,12 @@ const MAY_IMPORT: Readonly<Record<string, { readonly values: readonly string[]; 
   testnet: { values: [...UP_TO_NODE, "client", "simulator"], typesOnly: [] },
   "client/dashboard": { values: ["types", "client"], typesOnly: [] },
   modules: { values: [...UP_TO_NODE, "node/cli", "simulator", "testnet"], typesOnly: [] },
-  scripts: { values: [...UP_TO_NODE, "client", "simulator", "testnet", "node/cli", "client/dashboard"], typesOnly: [] },
-  test: { values: [...UP_TO_NODE, "client", "simulator", "testnet", "node/cli", "client/dashboard", "scripts"], typesOnly: [] },
+  integrations: { values: ["types", "crypto", "client", "node/command", "node/cli"], typesOnly: [] },
+  // The large commands are scripts, which the command line lists. The examples use the package's entries.
+  cli: { values: [...UP_TO_TESTNET, "integrations", "scripts"], typesOnly: [] },
+  examples: { values: ["client", "scripts"], typesOnly: [] },
+  scripts: { values: [...UP_TO_TESTNET, "client/dashboard", "integrations", "cli"], typesOnly: [] },
+  test: { values: [...UP_TO_TESTNET, "client/dashboard", "integrations", "cli", "examples", "scripts"], typesOnly: [] },
 };
 
 /** Where packages may be imported; `scripts` and `test` may import any. A package that matches no row has no owner yet. */
@@ -47,12 +52,13 @@ const PACKAGE_OWNERS: readonly { readonly pattern: RegExp; readonly folders: rea
   { pattern: /^ws$/, folders: ["p2p", "node"] },
   { pattern: /^(hono|@hono\/.+|pino|prom-client)$/, folders: ["node"] },
   { pattern: /^libsodium-wrappers-sumo$/, folders: ["node"] },
-  { pattern: /^commander$/, folders: ["node/command", "node/cli"] },
+  { pattern: /^commander$/, folders: ["node/command", "node/cli", "cli"] },
+  { pattern: /^@bomb\.sh\/tab$/, folders: ["cli"] },
   { pattern: /^bls-eth-wasm$/, folders: ["client"] },
   { pattern: /^(preact|uplot|lightweight-charts)$/, folders: ["client/dashboard"] },
   { pattern: /^@noble\/hashes$/, folders: ["crypto", "client/dashboard"] },
   { pattern: /^lru-cache$/, folders: ["types"] },
-  { pattern: /^zod$/, folders: ["node/command", "node", "node/cli", "simulator", "testnet"] },
+  { pattern: /^zod$/, folders: ["node/command", "node", "node/cli", "simulator", "testnet", "cli"] },
   { pattern: /^yaml$/, folders: ["node", "simulator", "testnet"] },
   { pattern: /^(sodium-native|@chainsafe\/blst|@noble\/.+)$/, folders: ["crypto"] },
   { pattern: /^@chainsafe\/ssz$/, folders: ["types", "simulator", "testnet"] },
@@ -60,7 +66,7 @@ const PACKAGE_OWNERS: readonly { readonly pattern: RegExp; readonly folders: rea
 ];
 
 /** Outside `modules/`, only these import a module. */
-const MODULE_IMPORTERS = ["scripts", "test"];
+const MODULE_IMPORTERS = ["integrations", "cli", "scripts", "test"];
 /** The SDK's index exports the modules' clients, and the markets' client names expired series from the events of options. */
 const SDK_IMPORTERS = ["client/index.ts", "client/markets/expired_series.ts"];
 /** All that a file contains which only keeps a released path working. */

@@ -1,8 +1,8 @@
 /** The example auction, on the real ledger. */
 
 import t from "tap";
+import { application, commitmentOf } from "../../examples/auction.ts";
 import { createTestChain, sha256 } from "../../scripts/entries/engine.ts";
-import { application, commitmentOf } from "../../scripts/examples/auction.ts";
 import { fc } from "../support/seeded.ts";
 
 const lot = "painting";

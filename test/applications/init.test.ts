@@ -3,11 +3,11 @@
 import { chmodSync, lstatSync, mkdirSync, readdirSync, readFileSync, statSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import t from "tap";
+import { initProject } from "../../cli/init.ts";
 import { loadApplication } from "../../node/modules/application_file.ts";
 import { blocksOf } from "../../scripts/docs/blocks.ts";
 import { applyDiff } from "../../scripts/docs/run_page.ts";
 import { createTestChain } from "../../scripts/entries/engine.ts";
-import { initProject } from "../../scripts/sealstone/init.ts";
 import { createFolder } from "./folder.ts";
 
 const read = (...path: string[]): string => readFileSync(join(...path), "utf8");

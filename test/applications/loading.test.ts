@@ -3,11 +3,11 @@
 import { readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import t from "tap";
+import { application as names } from "../../examples/names.ts";
 import { PROJECT_ROOT } from "../../node/command/paths.ts";
 import { genesisPlanOf, loadApplication, withApplication } from "../../node/modules/application_file.ts";
 import { applicationChoiceOf } from "../../node/modules/application_option.ts";
 import { blocksOf } from "../../scripts/docs/blocks.ts";
-import { application as names } from "../../scripts/examples/names.ts";
 import { parseExportOptions } from "../../testnet/export/options.ts";
 import { MODULES } from "../support/modules.ts";
 import { parseOptions } from "../support/testnet.ts";
@@ -79,7 +79,7 @@ t.test("--application: the testnet takes ledger, null or a file, and export refu
 });
 
 t.test("sealstone/engine: an application loads no module of Node and not the ledger, so a page can import it", async (t) => {
-  const loaded = new Set([resolve(PROJECT_ROOT, "scripts/examples/auction.ts")]);
+  const loaded = new Set([resolve(PROJECT_ROOT, "examples/auction.ts")]);
   const packages = new Set<string>();
   for (const file of loaded) {
     for (const [, specifier = ""] of readFileSync(file, "utf8").matchAll(/^(?:import|export) (?!type )[^;(]*?from "([^"]+)"/gm)) {

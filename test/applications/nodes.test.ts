@@ -9,6 +9,7 @@ import pino from "pino";
 import t from "tap";
 import { accountFromSeed } from "../../client/index.ts";
 import { chainIdOf } from "../../crypto/hashes.ts";
+import { application } from "../../examples/names.ts";
 import { OWN_RUNTIME, PROJECT_ROOT, scriptArgs } from "../../node/command/runtimes.ts";
 import { readConfig } from "../../node/config/config.ts";
 import { DEFAULT_PARAMETERS } from "../../node/config/genesis_file.ts";
@@ -18,7 +19,6 @@ import { genesisPlanOf, loadApplication, withApplication } from "../../node/modu
 import { PRODUCTION_PARTS, type RunningNode, startNode } from "../../node/node.ts";
 import { createNetwork } from "../../p2p/network.ts";
 import { blocksOf } from "../../scripts/docs/blocks.ts";
-import { application } from "../../scripts/examples/names.ts";
 import { openFileStore } from "../../storage/file_store.ts";
 import { writeGuestFiles } from "../../testnet/guests/guest_files.ts";
 import { writeNetworkFiles } from "../../testnet/network_files.ts";
@@ -133,7 +133,7 @@ t.test("testnet --application: a builder runs it too, and --data resumes it with
 });
 
 t.test("the script of init: a sealed claim during a partition is proved by the validator that was cut off", async (t) => {
-  t.match((await runScript("scripts/examples/names_network.ts")).stdout, /proved at height \d+: ada -> https:\/\/example\.org/);
+  t.match((await runScript("examples/names_network.ts")).stdout, /proved at height \d+: ada -> https:\/\/example\.org/);
 });
 
 type Status = { readonly finalHeight: number; readonly oldestHeight: number };

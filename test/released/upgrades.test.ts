@@ -8,11 +8,11 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import t, { type Test } from "tap";
 import * as today from "../../client/index.ts";
+import { application } from "../../examples/names.ts";
 import { runMemberCommand } from "../../modules/members/commands/request.ts";
 import { OWN_RUNTIME, PROJECT_ROOT } from "../../node/command/paths.ts";
 import { withApplication } from "../../node/modules/application_file.ts";
 import { blocksOf } from "../../scripts/docs/blocks.ts";
-import { application } from "../../scripts/examples/names.ts";
 import { fromHex } from "../../types/bytes.ts";
 import { encodeMarketOperation } from "../../types/markets/market_operation.ts";
 import { MODULES } from "../support/modules.ts";
@@ -24,7 +24,7 @@ import { loadReleasedSdk } from "./releases.ts";
 
 t.setTimeout(900_000);
 
-const NAMES_FILE = join(PROJECT_ROOT, "scripts", "examples", "names.ts");
+const NAMES_FILE = join(PROJECT_ROOT, "examples", "names.ts");
 const textsOf = (wanted: string): string[] =>
   blocksOf("docs/operate/upgrades.md").flatMap(({ language, text }) => (language === wanted ? [text] : []));
 const [NAMES_PLAN, BUILT_IN] = textsOf("json");

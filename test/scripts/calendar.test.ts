@@ -2,14 +2,14 @@
 
 import process from "node:process";
 import t from "tap";
+import { formatTime, parseTime } from "../../integrations/fix/message.ts";
+import { readResetTime } from "../../integrations/fix/trading_day.ts";
 import { timeText as guardsTime } from "../../modules/guards/commands/text.ts";
 import { timeOf as marginTime } from "../../modules/margin/commands/text.ts";
 import { MarketEvents } from "../../modules/markets/node/event_store.ts";
 import { dayOfTrades } from "../../modules/markets/node/ticker.ts";
 import { recordMsOf } from "../../modules/settlement/commands/dividends.ts";
 import { timeText as settlementTime } from "../../modules/settlement/commands/sending.ts";
-import { formatTime, parseTime } from "../../scripts/fix/message.ts";
-import { readResetTime } from "../../scripts/fix/trading_day.ts";
 import { readableLine } from "../../testnet/control/log_lines.ts";
 import { expiryNameOf, parseExpiry } from "../../types/markets/series_symbols.ts";
 import { withHttpZone } from "../../types/rpc/http_date.ts";

@@ -3,12 +3,12 @@
 import process from "node:process";
 import { Hono } from "hono";
 import t from "tap";
+import { runProgram } from "../../cli/program.ts";
 import { hashHeader, sha256 } from "../../crypto/hashes.ts";
 import { runMemberCommand } from "../../modules/members/commands/request.ts";
 import { baseUrlOf } from "../../node/cli/node_option.ts";
 import { messageOf } from "../../node/command/failure.ts";
 import { startRpcServer } from "../../node/rpc/http/server.ts";
-import { runProgram } from "../../scripts/sealstone/program.ts";
 import { boundaryCodec } from "../../types/blocks/boundary.ts";
 import { fromHex, toHex } from "../../types/bytes.ts";
 import { boundaries } from "../conformance/epoch_samples.ts";

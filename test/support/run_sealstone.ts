@@ -1,8 +1,8 @@
 /** Runs a small command of `sealstone` in the test's own process, and collects what it prints. */
 
 import process from "node:process";
+import { runProgram } from "../../cli/program.ts";
 import { reportFailure } from "../../node/command/failure.ts";
-import { runProgram } from "../../scripts/sealstone/program.ts";
 
 /** `json` is the standard output, if that is JSON. What tap writes meanwhile passes, except with `--text`, whose output cannot be told from it. */
 export async function runSealstone(...args: readonly string[]) {

@@ -18,7 +18,7 @@ const refused = (message: RegExp) => ({ name: "ClientError", type: "notSent", me
 t.test("use(margin): a perpetual is listed, traded, proven and liquidated", async (t) => {
   await using venue = await serveVenue();
   await t.test("X29: the venue lists it in decimals", (t) => checkListing(t, venue));
-  const maker = venue.start("scripts/examples/market_maker.ts", `--from ${MAKER} --deposit 1000000`);
+  const maker = venue.start("examples/market_maker.ts", `--from ${MAKER} --deposit 1000000`);
   await until(async () => (await venue.clientOf(0).markets.book(market)).asks.length);
   await t.test("X70: orders and triggers", (t) => checkTrading(t, venue));
   await t.test("a node that lies about a position or its terms is caught", (t) => checkLies(t, venue));
@@ -167,7 +167,7 @@ async function checkFall(t: Test, { clientOf, setMark, sealstone, start, net }: 
   t.match(await sealstone(`takeover ${FAILING} --share 25% --from ${TAKER}`), /took over 25%/);
   t.match(await perps.positions(), [{ side: "long", size: "0.250", entryPrice: "46000.0" }]);
   await perps.buy({ market, size: "0.75", price: "44000", ...FAST });
-  const bot = start("scripts/examples/backstop.ts", `--from ${BACKSTOP} --deposit 50000`);
+  const bot = start("examples/backstop.ts", `--from ${BACKSTOP} --deposit 50000`);
   await until(
     async () => (await perps.backstops()).length > 0 && (await perps.positions({ owner: testnetAccount(BACKSTOP).id })).length === 0,
   );

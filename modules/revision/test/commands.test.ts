@@ -3,14 +3,14 @@
 import { mkdtempSync } from "node:fs";
 import { dirname, join } from "node:path";
 import t from "tap";
+import { initNetwork } from "../../../cli/network_init.ts";
+import { draftPlan } from "../../../cli/upgrade_draft.ts";
 import { revisionOf } from "../../../crypto/planned_revision.ts";
 import { readGenesis } from "../../../node/config/genesis_file.ts";
 import { withChosenRevision } from "../../../node/config/genesis_revision.ts";
 import { loadBlsSuite } from "../../../node/machine/bls_suite.ts";
 import { loadSealingSuite } from "../../../node/machine/sealing_suite.ts";
 import { runCommandLine } from "../../../node/operator/command_line.ts";
-import { initNetwork } from "../../../scripts/sealstone/network_init.ts";
-import { draftPlan } from "../../../scripts/sealstone/upgrade_draft.ts";
 import { expandSeed } from "../../../simulator/scenario/expand.ts";
 import { firstRevisionOf, seedWithRevision } from "../../../simulator/scenario/revision.ts";
 import { createFolder } from "../../../test/applications/folder.ts";

@@ -5,6 +5,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import t from "tap";
+import { readPlanFile } from "../../../cli/upgrade_files.ts";
 import { accountFromSeed, createClient, markets, venue } from "../../../client/index.ts";
 import { readConfig } from "../../../node/config/config.ts";
 import { DEFAULT_PARAMETERS } from "../../../node/config/genesis_file.ts";
@@ -12,7 +13,6 @@ import { genesisTemplateSchema } from "../../../node/config/genesis_template.ts"
 import { readKeyFile } from "../../../node/config/key_store.ts";
 import { loadBlsSuite } from "../../../node/machine/bls_suite.ts";
 import { loadSealingSuite } from "../../../node/machine/sealing_suite.ts";
-import { readPlanFile } from "../../../scripts/sealstone/upgrade_files.ts";
 import { jsonOf, startLocal, until } from "../../../test/released/local_nodes.ts";
 import { RELEASED_PASSPHRASE } from "../../../test/released/released_network.ts";
 import { MODULES } from "../../../test/support/modules.ts";

@@ -4,7 +4,7 @@ import t from "tap";
 import { operationOf } from "../../../client/dashboard/explorer/answers.ts";
 import { transfer } from "../../../client/index.ts";
 import { encodeOperations } from "../../../client/modules/transactions.ts";
-import { application as names } from "../../../scripts/examples/names.ts";
+import { application as names } from "../../../examples/names.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import { operationFields } from "../../../types/rpc/transactions.ts";
 import { shownOperations } from "../../../types/transactions/operation_json.ts";

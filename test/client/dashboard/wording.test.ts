@@ -8,8 +8,8 @@ import { linesOf, wordingOf } from "../../../client/dashboard/explorer/wording.t
 import { unitsOf } from "../../../client/dashboard/units.ts";
 import { deposit, openAccount, pend, placeOrder, transfer } from "../../../client/index.ts";
 import { encodeOperations } from "../../../client/modules/transactions.ts";
+import { application as names } from "../../../examples/names.ts";
 import { MODULES } from "../../../modules/index.ts";
-import { application as names } from "../../../scripts/examples/names.ts";
 import { encodeMarketOperation, MARKET_OPERATION_KINDS } from "../../../types/markets/market_operation.ts";
 import { transactionContents } from "../../../types/rpc/transactions.ts";
 import { shownOperations } from "../../../types/transactions/operation_json.ts";

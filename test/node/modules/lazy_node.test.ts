@@ -3,6 +3,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import t, { type Test } from "tap";
+import { readPlanFile } from "../../../cli/upgrade_files.ts";
 import { signOpen } from "../../../client/open.ts";
 import { createRpc } from "../../../client/rpc.ts";
 import { createEd25519Signer, ed25519PublicKeyOf, signEd25519 } from "../../../crypto/ed25519_sodium.ts";
@@ -13,7 +14,6 @@ import { HEIGHT_DISTANCES } from "../../../node/limits.ts";
 import { loadBlsSuite } from "../../../node/machine/bls_suite.ts";
 import { loadSealingSuite } from "../../../node/machine/sealing_suite.ts";
 import { createNetwork } from "../../../p2p/network.ts";
-import { readPlanFile } from "../../../scripts/sealstone/upgrade_files.ts";
 import { openFileStore } from "../../../storage/file_store.ts";
 import { writeGuestFiles } from "../../../testnet/guests/guest_files.ts";
 import { writeNetworkFiles } from "../../../testnet/network_files.ts";

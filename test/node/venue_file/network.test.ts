@@ -4,6 +4,10 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync 
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import t from "tap";
+import { initProject } from "../../../cli/init.ts";
+import { venueProject } from "../../../cli/init_venue.ts";
+import { initNetwork } from "../../../cli/network_init.ts";
+import { describeNetwork } from "../../../cli/network_text.ts";
 import { ed25519PublicKeyOf } from "../../../crypto/ed25519_sodium.ts";
 import { revisionOf } from "../../../crypto/planned_revision.ts";
 import { MODULES } from "../../../modules/index.ts";
@@ -11,10 +15,6 @@ import { readReporterConfig } from "../../../modules/oracles/node/reporter/confi
 import { readGenesis } from "../../../node/config/genesis_file.ts";
 import { readAccountNames } from "../../../node/venue_file/account_names.ts";
 import { knownModulesOf } from "../../../node/venue_file/file_schema.ts";
-import { initProject } from "../../../scripts/sealstone/init.ts";
-import { venueProject } from "../../../scripts/sealstone/init_venue.ts";
-import { initNetwork } from "../../../scripts/sealstone/network_init.ts";
-import { describeNetwork } from "../../../scripts/sealstone/network_text.ts";
 import { venueChoiceOf } from "../../../testnet/venue/option.ts";
 import { readTestnetVenue } from "../../../testnet/venue/testnet_venue.ts";
 import { fromHex, toHex } from "../../../types/bytes.ts";

@@ -74,13 +74,7 @@ t.test("UP6: chaos: two upgrade plans on real processes, while a validator is do
 });
 
 t.test("DM1: chaos --application runs drawn operations on real processes", { skip: OWN_RUNTIME !== "deno" }, async (t) => {
-  const { exitCode, stdout, stderr } = await run("chaos", [
-    "--application",
-    "scripts/examples/names.ts",
-    "--scenario",
-    "all_killed",
-    "--json",
-  ]);
+  const { exitCode, stdout, stderr } = await run("chaos", ["--application", "examples/names.ts", "--scenario", "all_killed", "--json"]);
   t.equal(exitCode, 0, stderr);
   t.match(summaryOf(stdout).scenarios, [{ ok: true, operations: { results: { "names.claim": { ok: Number } } } }]);
 });

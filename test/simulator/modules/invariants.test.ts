@@ -34,6 +34,6 @@ t.test("MK51: an invariant that only the cluster's blocks break is found by the 
 });
 
 t.test("MK51: the example auction keeps its liabilities and its invariant", async (t) => {
-  const { violation } = await runWith(new URL("../../../scripts/examples/auction.ts", import.meta.url).pathname);
+  const { violation } = await runWith(new URL("../../../examples/auction.ts", import.meta.url).pathname);
   t.equal(violation, undefined);
 });

@@ -12,7 +12,7 @@ import { operationRunsOf } from "../../../types/modules/long_operation.ts";
 import { transactionBatchCodec } from "../../../types/transactions/transaction_list.ts";
 import { createWorld } from "../../support/simulator.ts";
 
-const applicationFile = fileURLToPath(new URL("../../../scripts/examples/names.ts", import.meta.url));
+const applicationFile = fileURLToPath(new URL("../../../examples/names.ts", import.meta.url));
 const accounts = [1, 2, 3, 4].map((byte) => {
   const seed = new Uint8Array(32).fill(byte);
   return { account: toHex(ed25519PublicKeyOf(seed)), seed, firstNonce: 5 };

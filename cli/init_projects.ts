@@ -1,0 +1,91 @@
+/** The projects that `sealstone init` can write. */
+
+export interface Project {
+  /** By their names in the project: the files of examples/ that are copied. The gate runs them. */
+  readonly examples: Readonly<Record<string, string>>;
+  /** Further files by name. Like the examples, they must not exist yet. */
+  readonly texts?: Readonly<Record<string, string>>;
+  /** Lines of .gitignore beside node_modules. */
+  readonly ignored?: readonly string[];
+  readonly scripts: Readonly<Record<string, string>>;
+  /** The scripts that the user is told to run first. */
+  readonly first: readonly string[];
+  readonly readme: string;
+}
+
+export const APPLICATION: Project = {
+  examples: { "names.ts": "names.ts", "names.test.ts": "names_test.ts", "network.ts": "names_network.ts" },
+  scripts: {
+    test: "node --test",
+    check: "tsc",
+    network: "node network.ts",
+    simulate: "sealstone simulate --application names.ts --seeds 5",
+  },
+  first: ["test", "network"],
+  readme: `# A Sealstone application
+
+\`names.ts\` is a name service that Sealstone's validators replicate. It needs Node 24.15 or later.
+
+| Command | What it does |
+|---|---|
+| \`npm test\` | runs \`names.test.ts\` on the real ledger, without validators |
+| \`npm run check\` | checks the types |
+| \`npm run network\` | starts four validators, partitions them and proves a value |
+| \`npm run simulate\` | runs random operations under faults, and finds handlers that are not deterministic |
+| \`npx sealstone testnet up --application names.ts\` | keeps a testnet running, with a dashboard, until \`npx sealstone testnet down\` |
+
+Every validator must compute the same result. A handler may use only its input and its context: no
+clock, no random numbers, no network and no variable that outlives the call.
+
+The guide is \`node_modules/sealstone/docs/build/applications.md\`.
+`,
+};
+
+export const BOTS: Project = {
+  examples: { "market_maker.ts": "market_maker.ts", "backstop.ts": "backstop.ts", "bot.ts": "bot.ts" },
+  scripts: {
+    check: "tsc",
+    testnet: "sealstone testnet up --perps 1",
+    maker: "node market_maker.ts --from 20 --deposit 100000",
+    backstop: "node backstop.ts --from 21 --deposit 100000",
+  },
+  first: ["testnet", "maker"],
+  readme: `# Bots for perpetuals on Sealstone
+
+Two examples to start from. They need Node 24.15 or later.
+
+| Command | What it does |
+|---|---|
+| \`npm run testnet\` | starts validators with a perpetual, until \`npx sealstone testnet down\` |
+| \`npm run maker\` | runs \`market_maker.ts\`, which quotes around the mark |
+| \`npm run backstop\` | runs \`backstop.ts\`, which takes over failing accounts and closes their positions |
+| \`npm run check\` | checks the types |
+
+On another chain, set \`SEALSTONE_NODE\` and \`SEALSTONE_SEED\`, and leave out \`--from\`. Give each bot an
+account of its own. Neither strategy is meant to make money as it is.
+`,
+};
+
+export const ROLLUP: Project = {
+  examples: { "rollup.ts": "rollup.ts" },
+  scripts: {
+    check: "tsc",
+    testnet: "sealstone testnet up --module namespaces && sealstone namespace open points --from 0",
+    rollup: "node rollup.ts points",
+  },
+  first: ["testnet", "rollup"],
+  readme: `# A rollup on a Sealstone namespace
+
+\`rollup.ts\` keeps balances of points. The chain orders its transactions, and each copy of the
+program verifies and executes them. It needs Node 24.15 or later.
+
+| Command | What it does |
+|---|---|
+| \`npm run testnet\` | starts validators and opens the namespace \`points\`, until \`npx sealstone testnet down\` |
+| \`npm run rollup\` | follows the namespace, and resumes from \`points.rollup.json\` |
+| \`npx sealstone namespace send points '{"to":"ACCOUNT","points":5}' --from 1\` | pays 5 points |
+| \`npm run check\` | checks the types |
+
+Anybody can append anything, so treat an invalid entry as void. Compute only from the entries.
+`,
+};

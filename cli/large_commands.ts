@@ -1,0 +1,76 @@
+/** Commands that are separate scripts. `before` is prepended to the user's arguments, and `options` is for shell completion. */
+
+import { HELP_GROUPS, type HelpGroup } from "../node/command/help_groups.ts";
+import type { OptionTable } from "../node/command/options.ts";
+
+export interface LargeCommand {
+  readonly name: string;
+  readonly purpose: string;
+  readonly group: HelpGroup;
+  readonly before: readonly string[];
+  readonly options: () => Promise<OptionTable>;
+  readonly run: () => Promise<unknown>;
+}
+
+export const LARGE_COMMANDS: readonly LargeCommand[] = [
+  {
+    name: "testnet",
+    purpose: "run a local network, and inject faults into it",
+    group: HELP_GROUPS.develop,
+    before: [],
+    options: async () => {
+      const { MODULES } = await import("../modules/index.ts");
+      const { loadTestnetModules } = await import("../testnet/module_testnet.ts");
+      return (await import("../testnet/options.ts")).testnetOptionsOf(await loadTestnetModules(MODULES));
+    },
+    run: () => import("../scripts/testnet.ts"),
+  },
+  {
+    name: "chaos",
+    purpose: "run fault scenarios, and check safety and liveness",
+    group: HELP_GROUPS.develop,
+    before: [],
+    options: async () => (await import("../testnet/chaos/options.ts")).CHAOS_OPTIONS,
+    run: () => import("../scripts/chaos.ts"),
+  },
+  {
+    name: "simulate",
+    purpose: "run clusters in the deterministic simulator",
+    group: HELP_GROUPS.develop,
+    before: [],
+    options: async () => (await import("../simulator/options.ts")).SIMULATE_OPTIONS,
+    run: () => import("../scripts/simulate.ts"),
+  },
+  {
+    name: "validator",
+    purpose: "run a validator or full node, or change the validator set",
+    group: HELP_GROUPS.network,
+    before: [],
+    options: async () => (await import("../node/operator/command_line.ts")).RUN_OPTIONS,
+    run: () => import("../scripts/validator.ts"),
+  },
+  {
+    name: "keygen",
+    purpose: "create a validator's keys (for an account, see keys)",
+    group: HELP_GROUPS.network,
+    before: ["keygen"],
+    options: async () => (await import("../node/operator/command_line.ts")).KEYGEN_OPTIONS,
+    run: () => import("../scripts/validator.ts"),
+  },
+  {
+    name: "genesis",
+    purpose: "create a genesis from the validators' public keys",
+    group: HELP_GROUPS.network,
+    before: ["genesis"],
+    options: async () => (await import("../node/operator/command_line.ts")).GENESIS_OPTIONS,
+    run: () => import("../scripts/validator.ts"),
+  },
+  {
+    name: "builder",
+    purpose: "run or register a block builder",
+    group: HELP_GROUPS.network,
+    before: [],
+    options: async () => (await import("../node/builder/command_line.ts")).RUN_OPTIONS,
+    run: () => import("../scripts/builder.ts"),
+  },
+];

@@ -1,0 +1,207 @@
+/** Creates a network for one operator: the validators' files by `writeDeployment`, and the accounts that the template leaves open. */
+
+import { randomBytes } from "node:crypto";
+import { ed25519PublicKeyOf } from "../crypto/ed25519_sodium.ts";
+import { chainIdOf } from "../crypto/hashes.ts";
+import { MODULES } from "../modules/index.ts";
+import { warn } from "../node/cli/outcome.ts";
+import { CommandFailure, usageFailure } from "../node/command/failure.ts";
+import { finalityChoiceOf } from "../node/command/finality_option.ts";
+import type { OptionValues } from "../node/command/options.ts";
+import { type JsonChoice, printResult } from "../node/command/result.ts";
+import { revisionChoiceOf } from "../node/command/revision_option.ts";
+import { chainName, type ValidatorJson } from "../node/config/genesis_file.ts";
+import { type GenesisTemplate, genesisTemplateSchema, readTemplate } from "../node/config/genesis_template.ts";
+import type { PlannableEntry } from "../node/config/named_modules.ts";
+import { withApplication } from "../node/modules/application_file.ts";
+import { createGenesis } from "../node/operator/new_genesis.ts";
+import { venueGenesisOf } from "../node/venue_file/genesis.ts";
+import type { Venue } from "../node/venue_file/venue.ts";
+import { writeDeployment } from "../testnet/export/deployment.ts";
+import {
+  APPLICATION_NOT_COPIED,
+  type EngineName,
+  type TARGET_OPTIONS,
+  type Target,
+  targetOf,
+  VALIDATORS_DEFAULT,
+} from "../testnet/export/options.ts";
+import { isLoopback } from "../testnet/export/placement.ts";
+import { toHex } from "../types/bytes.ts";
+import type { AccountId } from "../types/ids.ts";
+import { isRecord } from "../types/modules/declaration_check.ts";
+import { LATEST_REVISION } from "../types/revisions.ts";
+import { SEALING_SUITES } from "../types/sealing/sealing.ts";
+import { describeNetwork, type NetworkSummary, type NewAccount } from "./network_text.ts";
+import { type FoundedVenue, foundVenue } from "./network_venue.ts";
+
+export interface InitOptions extends JsonChoice, Omit<OptionValues<typeof TARGET_OPTIONS>, "rpc-port"> {
+  readonly rpcPort?: string;
+  readonly name?: string;
+  readonly template?: string;
+  readonly venue?: string;
+  readonly application?: string;
+  readonly finality?: string;
+  readonly revision?: string;
+  readonly deploy?: EngineName;
+}
+
+const FUNDED_UNITS = 1_000_000n;
+/** An asset with 38 decimals has no space for a million units. */
+const FUNDED_AMOUNT_MAX = 10n ** 36n;
+
+export async function runNetworkInit(directory: string, options: InitOptions): Promise<void> {
+  const network = await initNetwork(directory, options);
+  printResult(network, { json: options.json, text: describeNetwork(network, { ...options, directory }), pipe: "text" });
+}
+
+/** Throws CommandFailure. */
+export async function initNetwork(directory: string, options: InitOptions): Promise<NetworkSummary> {
+  const { application: applicationFile } = options;
+  if (options.deploy !== undefined && applicationFile !== undefined) throw usageFailure(APPLICATION_NOT_COPIED);
+  const modules = await withApplication(MODULES, applicationFile);
+  const founded = options.venue === undefined ? undefined : await foundVenue(options.venue, modules);
+  const target = founded === undefined ? readTarget(directory, options) : venueTarget(directory, founded.venue, options);
+  const { name = founded?.venue.name ?? "sealstone" } = options;
+  const chosen = { ...finalityChoiceOf(options), ...revisionChoiceOf(options) };
+  const [nameError] = chainName.safeParse(name).error?.issues ?? [];
+  if (nameError !== undefined) throw usageFailure(`--name ${nameError.message}`);
+  const chain = founded === undefined ? await fromTemplate(options.template, modules) : fromVenue(founded);
+  const written = await writeDeployment(target, {
+    genesisOf: (validators) =>
+      createGenesis({
+        name,
+        template: chain.templateOf(validators),
+        validators,
+        modules,
+        applicationFile,
+        ...chosen,
+        defaultRevision: LATEST_REVISION,
+      }),
+    accountFiles: chain.files,
+  });
+  const { genesis } = written;
+  return {
+    name,
+    chainId: chainIdOf(genesis),
+    directory: written.directory,
+    application: genesis.application,
+    sealing: genesis.parameters.sealingSuite !== SEALING_SUITES.none,
+    validators: written.validators,
+    ...chain.summary,
+    files: written.files,
+    optionalPackages: written.peers,
+  };
+}
+
+/** What a template or a venue file decides. */
+interface NewChain {
+  templateOf(validators: readonly ValidatorJson[]): GenesisTemplate;
+  readonly files: FoundedVenue["files"];
+  readonly summary: Pick<NetworkSummary, "account" | "issuer" | "venue">;
+}
+
+async function fromTemplate(file: string | undefined, modules: readonly PlannableEntry[]): Promise<NewChain> {
+  const [issuer, funded] = [newAccount("issuer.seed"), newAccount("account.seed")];
+  const template = withFunds(await templateOf(file, issuer.id, modules), funded.id);
+  const isIssuing = template.assets.some((asset) => asset.issuer === issuer.id);
+  const isFunded = template.balances.some(({ account }) => account === funded.id);
+  return {
+    templateOf: (validators) => (isFunded ? withOwnerFunds(template, validators) : template),
+    files: [...(isIssuing ? [issuer] : []), ...(isFunded ? [funded] : [])].map(({ seedFile, seed }) => ({
+      path: seedFile,
+      text: `${seed}\n`,
+    })),
+    summary: {
+      account: isFunded ? { id: funded.id, seedFile: funded.seedFile } : null,
+      issuer: isIssuing ? { id: issuer.id, seedFile: issuer.seedFile } : null,
+    },
+  };
+}
+
+function fromVenue({ venue, files, summary }: FoundedVenue): NewChain {
+  const accountOf = ({ ed25519PublicKey }: ValidatorJson): AccountId => ed25519PublicKey as AccountId;
+  return {
+    templateOf: (validators) => ({ application: "ledger", ...venueGenesisOf(venue, validators.map(accountOf)) }),
+    files,
+    summary: { account: null, issuer: null, venue: summary },
+  };
+}
+
+/** Kubernetes places validators itself, so it ignores the file's hosts. */
+function venueTarget(directory: string, venue: Venue, options: InitOptions): Target {
+  const hasHosts = options.hosts === undefined && options.deploy !== "k8s" && venue.hosts.length > 0;
+  try {
+    return readTarget(directory, { validators: `${venue.validators}`, ...(hasHosts && { hosts: venue.hosts.join(",") }), ...options });
+  } catch (error) {
+    if (!(hasHosts && error instanceof CommandFailure)) throw error;
+    throw usageFailure(error.message.replace(/^--hosts/, `the venue file ${options.venue}, hosts`));
+  }
+}
+
+function readTarget(directory: string, options: InitOptions): Target {
+  const { deploy, hosts, rpcPort } = options;
+  const local = deploy === undefined && hosts === undefined ? { hosts: "127.0.0.1", validators: `${VALIDATORS_DEFAULT}` } : {};
+  const target = targetOf(deploy ?? "plain", directory, {
+    ...local,
+    ...options,
+    // A validator cannot listen on a name.
+    ...(hosts === undefined ? {} : { hosts: hosts.replace(/(?<=^|,)\s*localhost\s*(?=,|$)/gi, "127.0.0.1") }),
+    ...(rpcPort === undefined ? {} : { "rpc-port": rpcPort }),
+  });
+  if (target.validators < target.hosts.length)
+    throw usageFailure(`--validators ${target.validators} leaves some of the ${target.hosts.length} hosts without one`);
+  const wildcard = target.hosts.find((host) => /^[0.:]+$/.test(host));
+  if (wildcard !== undefined) throw usageFailure(`--hosts: nobody can dial ${wildcard}; name the address at which the host is reached`);
+  const loopback = target.hosts.find(isLoopback);
+  if (loopback !== undefined && (deploy === "compose" || !target.hosts.every(isLoopback)))
+    throw usageFailure(`--hosts: other hosts and containers cannot reach ${loopback}; name the address at which they reach this machine`);
+  return target;
+}
+
+function newAccount(seedFile: string): NewAccount & { readonly seed: string } {
+  const seed = new Uint8Array(randomBytes(32));
+  return { id: toHex<AccountId>(ed25519PublicKeyOf(seed)), seedFile, seed: toHex(seed) };
+}
+
+function templateOf(
+  file: string | undefined,
+  issuer: AccountId,
+  modules: readonly PlannableEntry[],
+): Promise<GenesisTemplate> | GenesisTemplate {
+  const complete = (json: unknown): unknown => withDefaults(json, issuer);
+  return file === undefined ? genesisTemplateSchema.parse(complete({})) : readTemplate(file, warn, { modules, complete });
+}
+
+/** Turns sealing on, and gives a template without assets a fee asset and markets. Markets begin in version 2. What is malformed is left for the schema to report. */
+function withDefaults(json: unknown, issuer: AccountId): unknown {
+  if (!isRecord(json) || json.application === "null") return json;
+  const { parameters: given = {} } = json;
+  if (!isRecord(given)) return json;
+  const parameters = { sealingSuite: SEALING_SUITES.tdh2Ristretto255, ...given };
+  const markets = isRecord(json.markets) ? { markets: { version: 2, ...json.markets } } : {};
+  if (json.assets !== undefined) return { ...json, ...markets, parameters };
+  const { feeAsset = 1 } = given;
+  const assets = [{ asset: feeAsset, symbol: "USD", decimals: 6, issuer }];
+  return { markets: { venue: issuer }, ...json, ...markets, assets, parameters: { ...parameters, feeAsset } };
+}
+
+/** A template with balances of its own gets no money that it does not list. */
+function withFunds(template: GenesisTemplate, account: AccountId): GenesisTemplate {
+  const feeAsset = template.assets.find(({ asset }) => asset === template.parameters.feeAsset);
+  if (feeAsset === undefined || template.balances.length > 0) return template;
+  const amount = FUNDED_UNITS * 10n ** BigInt(feeAsset.decimals);
+  return { ...template, balances: [{ account, asset: feeAsset.asset, amount: amount < FUNDED_AMOUNT_MAX ? amount : FUNDED_AMOUNT_MAX }] };
+}
+
+/** Where the set can change, a validator's own account pays for its votes and key rotations. Each gets a thousandth of the funds. */
+function withOwnerFunds(template: GenesisTemplate, validators: readonly ValidatorJson[]): GenesisTemplate {
+  const [funds] = template.balances;
+  if (template.members === undefined || funds === undefined) return template;
+  const owners = validators.map(({ ed25519PublicKey }) => ({
+    ...funds,
+    account: ed25519PublicKey as AccountId,
+    amount: funds.amount / 1_000n,
+  }));
+  return { ...template, balances: [funds, ...owners] };
+}

@@ -1,0 +1,50 @@
+/** `sealstone network init --venue`: makes the keys of a venue's accounts, and the files that belong beside its network. */
+
+import { randomBytes } from "node:crypto";
+import { dirname, resolve } from "node:path";
+import { ed25519PublicKeyOf } from "../crypto/ed25519_sodium.ts";
+import { readTextFile } from "../node/config/text_file.ts";
+import { ACCOUNT_NAMES_FILE, accountNamesText } from "../node/venue_file/account_names.ts";
+import { readVenue } from "../node/venue_file/read.ts";
+import type { Venue, VenueModuleEntry } from "../node/venue_file/venue.ts";
+import { toHex } from "../types/bytes.ts";
+import type { AccountId } from "../types/ids.ts";
+import type { VenueSummary } from "./network_text.ts";
+
+export interface FoundedVenue {
+  readonly venue: Venue;
+  /** Relative to the network's directory. */
+  readonly files: readonly { readonly path: string; readonly text: string }[];
+  readonly summary: VenueSummary;
+}
+
+/** Writes nothing. Throws CommandFailure. */
+export async function foundVenue(file: string, modules: readonly VenueModuleEntry[]): Promise<FoundedVenue> {
+  const seeds = new Map<string, Uint8Array>();
+  function accountOf(name: string, given: AccountId | undefined): AccountId {
+    if (given !== undefined) return given;
+    const seed = new Uint8Array(randomBytes(32));
+    seeds.set(name, seed);
+    return toHex<AccountId>(ed25519PublicKeyOf(seed));
+  }
+  const venue = await readVenue(file, { modules, accountOf });
+  const files = [{ path: ACCOUNT_NAMES_FILE, text: accountNamesText(venue) }];
+  const accounts = venue.accounts.map(({ name, id, seedFile }) => {
+    const seed = seeds.get(name);
+    if (seed !== undefined) files.push({ path: seedFile, text: `${toHex(seed)}\n` });
+    return { name, id, seedFile: seed === undefined ? null : seedFile };
+  });
+  const programs = venue.modules.flatMap((module) => module.programs ?? []);
+  for (const { account: folder, files: own } of programs) {
+    for (const [name, content] of Object.entries(own)) {
+      const text = "text" in content ? content.text : await readTextFile(resolve(dirname(file), content.copyOf), "the file");
+      files.push({ path: `${folder}/${name}`, text });
+    }
+  }
+  const summary = {
+    modules: venue.modules.map(({ api }) => api.name),
+    accounts,
+    programs: programs.map(({ account, argumentsIn }) => ({ account, arguments: argumentsIn(account) })),
+  };
+  return { venue, files, summary };
+}

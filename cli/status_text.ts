@@ -1,0 +1,56 @@
+/** A node's status for people. The JSON has far more, such as histograms. */
+
+import { formatTable } from "../node/command/result.ts";
+import { LATEST_REVISION } from "../types/revisions.ts";
+import { statusRoute } from "../types/rpc/status.ts";
+import { select } from "../types/schema/index.ts";
+
+const statusSchema = select(statusRoute.response, [
+  "chainId",
+  "name",
+  "version",
+  "validator",
+  "validators",
+  "height",
+  "revision?",
+  "fastFromHeight?",
+  "isCatchingUp",
+  "hasStoppedSigning",
+  "hasDiverged",
+  "whyNotFinal",
+  "whyNotLinked",
+  { peers: ["validator?"], unreachable: ["validator", "reason"], pool: ["transactions"], sealing: ["phase", "detail"] },
+]);
+
+/** Undefined if the response has another shape, as that of an older release. */
+export function describeStatus(json: unknown): string | undefined {
+  const status = statusSchema.read(json);
+  if (status === undefined) return undefined;
+  const { validator, validators, peers, sealing, revision, fastFromHeight } = status;
+  const connected = peers.filter((peer) => peer.validator !== undefined).length;
+  const rowIf = (name: string, text: string | null): string[][] => (text === null ? [] : [[name, text]]);
+  return formatTable([
+    ["Chain", `${status.name} (${status.chainId})`],
+    ["Node", `${validator === null ? "full node" : `validator ${validator}`}, version ${status.version}`],
+    ["Height", `${status.height}${status.isCatchingUp ? ", catching up" : ""}`],
+    [
+      "Peers",
+      `${connected} of ${validator === null ? validators : `the other ${validators - 1}`} validators, ${peers.length - connected} full nodes`,
+    ],
+    ["Mempool", `${status.pool.transactions} transactions`],
+    ["Sealing", sealing === null ? "off" : sealing.phase === "live" ? "on" : sealing.detail],
+    ...rowIf(
+      "Finality",
+      fastFromHeight === undefined ? null : `fast, from ${fastFromHeight === 0 ? "genesis" : `height ${fastFromHeight}`}`,
+    ),
+    ...rowIf(
+      "Revision",
+      revision === undefined ? null : `${revision}${revision < LATEST_REVISION ? `, the latest is ${LATEST_REVISION}` : ""}`,
+    ),
+    ...rowIf("Waiting", status.whyNotFinal),
+    ...rowIf("Links", status.whyNotLinked),
+    ...status.unreachable.map((peer) => ["Unreachable", `validator ${peer.validator ?? "of the next set"}: ${peer.reason}`]),
+    ...rowIf("Warning", status.hasStoppedSigning ? "this validator has stopped signing" : null),
+    ...rowIf("Warning", status.hasDiverged ? "this node's state differs from the certified one" : null),
+  ]);
+}

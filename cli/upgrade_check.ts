@@ -1,0 +1,61 @@
+/** What `sealstone upgrade` asks a node about a plan: the names of its chain, and the plan's trial (UP12). */
+
+import { setTimeout as sleep } from "node:timers/promises";
+import { createRouteCaller } from "../client/route_caller.ts";
+import { oracles } from "../modules/oracles/api.ts";
+import { clientOf, succeeded } from "../node/cli/client.ts";
+import { answered, baseUrlOf, type NodeChoice, rpcOf } from "../node/cli/node_option.ts";
+import type { PlanNames } from "../node/config/plan_names.ts";
+import { type SignedPlan, signedPlanCodec } from "../types/modules/upgrade_plan.ts";
+import { type ModulesResponse, planCheckRoute } from "../types/rpc/module_routes.ts";
+
+export interface Trial {
+  readonly type: "applied" | "dropped" | "untried";
+  readonly reason?: string | undefined;
+}
+
+export interface PlanCheck {
+  readonly result: string;
+  readonly advice?: string | undefined;
+  /** Undefined if the chain would refuse the plan whoever signs it. */
+  readonly trial?: Trial | undefined;
+}
+
+/** A node first loads the plan's modules, and then copies its state. */
+const CHECK_DEADLINE_MS = 60_000;
+const BUSY_WAIT_MS_MAX = 15_000;
+const OLDER_NODE = "it runs an earlier release, which cannot try this plan; ask a node of this release with --node";
+
+/** Waits a while for a node that is busy with other plans. Throws CommandFailure. */
+export async function checkPlan(signed: SignedPlan, choice: NodeChoice): Promise<PlanCheck> {
+  const call = createRouteCaller({ baseUrl: baseUrlOf(choice.node), deadlineMs: CHECK_DEADLINE_MS });
+  const body = { contentType: "application/octet-stream", bytes: signedPlanCodec.encode(signed) };
+  for (let waitedMs = 0; ; ) {
+    const check = answered(await call(planCheckRoute, {}, { body }), choice);
+    if (check.trial === undefined && ["ok", "planQuorum"].includes(check.result))
+      return { ...check, trial: { type: "untried", reason: OLDER_NODE } };
+    const waitMs = Math.max(100, check.trial?.retryAfterMs ?? Number.POSITIVE_INFINITY);
+    waitedMs += waitMs;
+    if (waitedMs > BUSY_WAIT_MS_MAX) return check;
+    await sleep(waitMs);
+  }
+}
+
+/** Why a quorum's signatures would not get the plan activated on the present state. */
+export function findObstacle({ result, advice, trial }: PlanCheck): string | undefined {
+  if (trial?.type === "dropped") return `planWouldBeDropped: ${trial.reason}`;
+  return result === "ok" || result === "planQuorum" ? undefined : `${result}: ${advice}`;
+}
+
+/** Throws CommandFailure. */
+export async function fetchPlanNames(choice: NodeChoice, { modules }: Pick<ModulesResponse, "modules">): Promise<PlanNames> {
+  const { feeAsset, assets, markets } = answered(await rpcOf(choice).catalog(), choice);
+  const hasFeeds = modules.some(({ id, name }) => id === oracles.id && name === oracles.name);
+  const listed = hasFeeds ? succeeded(await clientOf({ node: choice.node }).use(oracles).oracles.feeds({})).value?.feeds : [];
+  return {
+    feeAsset,
+    assets: assets.flatMap(({ asset, symbol, decimals, isNamed }) => (isNamed ? { asset, symbol, decimals } : [])),
+    markets: markets.flatMap(({ market, symbol, series }) => (series === undefined && !symbol.includes(" ") ? { market, symbol } : [])),
+    feeds: listed?.map(({ feed, symbol, decimals }) => ({ feed, symbol, decimals })),
+  };
+}

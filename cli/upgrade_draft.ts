@@ -1,0 +1,112 @@
+/** `sealstone upgrade plan`: drafts the plan that takes modules to their latest versions, from what a node says about its chain. */
+
+import type { ModuleCommands } from "../node/cli/commands.ts";
+import { answered, type NodeChoice, rpcOf } from "../node/cli/node_option.ts";
+import { usageFailure } from "../node/command/failure.ts";
+import { integerOf } from "../node/command/options.ts";
+import type { PlannableModule } from "../node/config/named_modules.ts";
+import { defaultParametersOf, type PlanTerms, planTermsOf } from "../node/config/plan_defaults.ts";
+import { readableFieldsOf } from "../node/config/plan_values.ts";
+import { declaredVersionsOf, type ModuleApi } from "../types/modules/declaration.ts";
+import { REVISION_MODULES, revision } from "../types/modules/revision.ts";
+import { PLAN_NAME_LENGTH_MAX } from "../types/modules/upgrade_plan.ts";
+import { meantHint } from "../types/near.ts";
+import type { ModulesResponse } from "../types/rpc/module_routes.ts";
+import type { FieldKind } from "../types/schema/fields.ts";
+
+export interface DraftRequest {
+  readonly names: readonly string[];
+  readonly height: number;
+  readonly modules: readonly PlannableModule<ModuleCommands>[];
+  readonly list: ModulesResponse;
+  readonly choice: NodeChoice;
+}
+
+/** The JSON of a plan file. It also has the modules that the named ones need. A parameter that only the operators know is null. Throws
+ *  CommandFailure. */
+export async function draftPlan({ names, height, modules, list, choice }: DraftRequest) {
+  const running = [...list.modules, ...list.configured];
+  const versionOf = (name: string): number => running.find((each) => each.name === name)?.version ?? 0;
+  const chosen = new Map<string, PlannableModule<ModuleCommands>>();
+  function choose(name: string): void {
+    const module = modules.findLast(({ api }) => api.name === name);
+    const known = [...new Set(modules.map(({ api }) => api.name))];
+    if (module === undefined)
+      throw usageFailure(`there is no module ${JSON.stringify(name)}${meantHint(name, known)}; this release has ${known.join(", ")}`);
+    for (const needed of module.api.needs) if (versionOf(needed.name) < (needed.legacy?.serviceVersion ?? 1)) choose(needed.name);
+    chosen.set(name, module);
+  }
+  for (const name of names) choose(name);
+  let terms: PlanTerms | undefined;
+  const entries = [];
+  for (const { api, planDraft, planDefaults } of chosen.values()) {
+    const [active, latest] = [versionOf(api.name), (declaredVersionsOf(api).at(-1) as ModuleApi).version];
+    const isRevision = REVISION_MODULES.includes(api);
+    if (isRevision && active === latest) throw usageFailure(`the chain has revision ${latest} already, the latest of this release`);
+    if (api.legacy?.versionLatest !== undefined && active === latest)
+      throw usageFailure(`the chain runs version ${latest} of ${api.name} already`);
+    const present = active === latest && api.legacy === undefined ? list.modules.find(({ name }) => name === api.name) : undefined;
+    const empty = Object.fromEntries(Object.keys(api.parameters.fields).map((field) => [field, null]));
+    const draft = (await planDraft?.(choice)) ?? present?.parameters ?? (isRevision ? revisionParametersOf(list) : empty);
+    const hasGaps = planDefaults !== undefined && Object.values(draft as object).includes(null);
+    if (hasGaps) terms ??= planTermsOf(answered(await rpcOf(choice).genesis(), choice).genesis);
+    const filled = hasGaps && terms !== undefined ? withDefaults(draft as object, defaultParametersOf({ planDefaults }, terms)) : draft;
+    const parameters = filled as Readonly<Record<string, unknown>>;
+    // RV4: a revision goes up by one, from 0 too.
+    entries.push({ name: api.name, version: active === 0 && !isRevision ? latest : Math.min(active + 1, latest), parameters });
+  }
+  const name = names.join(", ").slice(0, PLAN_NAME_LENGTH_MAX);
+  return { chainId: list.chainId, name, sequence: list.nextSequence, height, modules: entries };
+}
+
+/** The value of `--height`. Throws CommandFailure "usage". */
+export function heightOf(text: string, list: Pick<ModulesResponse, "height">): number {
+  const given = integerOf(text.replace(/^\+/, ""), { name: "--height", min: 1, max: 2 ** 52, fallback: 0 });
+  const height = text.startsWith("+") ? list.height + given : given;
+  if (height <= list.height) throw usageFailure(`the chain is at height ${list.height} already; choose a later --height`);
+  return height;
+}
+
+export interface DraftAdvice {
+  /** As MODULE.PARAMETER. */
+  readonly toFillIn: readonly string[];
+  /** For those, and for the lists that the draft leaves empty. */
+  readonly examples: Readonly<Record<string, unknown>>;
+  /** By module. */
+  readonly notes: Readonly<Record<string, string>>;
+}
+
+export function adviceOf(
+  entries: readonly { readonly name: string; readonly parameters: Readonly<Record<string, unknown>> }[],
+  { modules, list }: Pick<DraftRequest, "modules" | "list">,
+): DraftAdvice {
+  const advice = { toFillIn: [] as string[], examples: {} as Record<string, unknown>, notes: {} as Record<string, string> };
+  for (const { name, parameters } of entries) {
+    const { api, planForm } = modules.findLast((each) => each.api.name === name) as PlannableModule<ModuleCommands>;
+    const readable = readableFieldsOf(api, planForm);
+    for (const [field, value] of Object.entries(parameters)) {
+      const example = planForm?.examples?.[field] ?? readable.get(field)?.example;
+      if (value === null) advice.toFillIn.push(`${name}.${field}`);
+      if (value === null || (value === "" && example !== undefined))
+        advice.examples[`${name}.${field}`] = example ?? exampleOf(api.parameters.fields[field]?.kind);
+    }
+    if (planForm?.note !== undefined && !list.modules.some((each) => each.name === name)) advice.notes[name] = planForm.note;
+  }
+  return advice;
+}
+
+function exampleOf(kind: FieldKind | undefined): unknown {
+  if (kind?.type === "enum") return kind.values[0];
+  const examples: Readonly<Record<string, unknown>> = { bool: false, hash: "64 HEX DIGITS", text: "TEXT", bytes: "HEX DIGITS" };
+  return examples[kind?.type ?? ""] ?? 100;
+}
+
+/** Replaces the nulls for which there is a default. */
+function withDefaults(draft: object, defaults: Readonly<Record<string, unknown>>): object {
+  return Object.fromEntries(Object.entries(draft).map(([field, value]) => [field, value ?? defaults[field] ?? null]));
+}
+
+/** Those of the chain's revision, or else zeros, which stand for the defaults (RW3). */
+function revisionParametersOf({ modules }: ModulesResponse): unknown {
+  return modules.find(({ name }) => name === revision.name)?.parameters ?? { recordDeposit: "0", recordsMax: 0 };
+}

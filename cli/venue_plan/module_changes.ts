@@ -1,0 +1,101 @@
+/** UP15: lets each module of a venue file compare itself with the chain, and collects the entries of the plan. */
+
+import type { ModuleCommands } from "../../node/cli/commands.ts";
+import * as changes from "../../node/cli/venue_changes.ts";
+import { encodeModules, type NamedModule, type PlannableModule } from "../../node/config/named_modules.ts";
+import { defaultParametersOf, planTermsOf } from "../../node/config/plan_defaults.ts";
+import { readableFieldsOf } from "../../node/config/plan_values.ts";
+import type { Venue, VenueModule } from "../../node/venue_file/venue.ts";
+import type { ModuleApi } from "../../types/modules/declaration.ts";
+import { isRecord } from "../../types/modules/declaration_check.ts";
+import { fastFinality } from "../../types/modules/fast_finality.ts";
+import { revision } from "../../types/modules/revision.ts";
+
+export type ComparingModule = PlannableModule<ModuleCommands> & changes.ChangesEntry;
+
+export interface ModuleChanges {
+  readonly module: VenueModule | undefined;
+  readonly differences: readonly changes.Difference[];
+  readonly entry?: NamedModule | undefined;
+}
+
+interface Parts {
+  readonly venue: Venue;
+  readonly chain: changes.RunningChain;
+  readonly modules: readonly ComparingModule[];
+}
+
+export async function compareModules(parts: Parts): Promise<readonly ModuleChanges[]> {
+  const { venue, chain } = parts;
+  const all: ModuleChanges[] = [];
+  for (const module of venue.modules) all.push(await compareModule(module, all, parts));
+  // A new chain gets these two unasked, so a file need not name them.
+  const expected = [...venue.modules.map(({ api }) => api.id), revision.id, fastFinality.id];
+  const others = [...chain.list.configured, ...chain.list.modules].filter(({ id }) => !expected.includes(id));
+  const remedy = changes.fixed("no plan removes a module; name it in the file");
+  const names = [...new Set(others.map(({ name }) => name))];
+  return [
+    ...all,
+    { module: undefined, differences: names.map((name) => ({ sign: "-", key: `modules.${name}`, text: "is active", remedy })) },
+  ];
+}
+
+async function compareModule(
+  given: VenueModule,
+  earlier: readonly ModuleChanges[],
+  { venue, chain, modules }: Parts,
+): Promise<ModuleChanges> {
+  const { api } = given;
+  const known = modules.findLast((each) => each.api.id === api.id) as ComparingModule;
+  const version = changes.versionOf(chain, api);
+  const key = given.key ?? `modules.${api.name}`;
+  const entries = earlier.flatMap(({ entry }) => entry ?? []);
+  const waiting = (why: string): ModuleChanges => ({
+    module: given,
+    differences: [{ sign: version === 0 ? "+" : "~", key, text: `the module ${api.name}`, remedy: changes.later(why) }],
+  });
+  const lacking = api.needs.find((needed) => changes.versionOf(chain, needed) === 0 && !entries.some(({ name }) => name === needed.name));
+  if (lacking !== undefined) return waiting(`it needs ${lacking.name}`);
+  const parameters = parametersOf(given, known, venue);
+  let module = given;
+  if (given.key === undefined) {
+    // The file was read with the numbers that a genesis would give to markets and feeds.
+    const { planned, mistakes } = encodeModules([...entries, { name: api.name, parameters }], { modules, names: chain.names });
+    const own = planned.find(({ id }) => id === api.id);
+    if (own === undefined) return waiting(`the chain does not have all that it names yet: ${mistakes.at(-1)?.message.split(";")[0]}`);
+    module = { ...given, planned: own };
+  }
+  const context = { venue, module, planForm: known.planForm, chain, version, parameters };
+  const { differences, planned } = (await (await known.changes?.())?.compare(context)) ?? changes.compareParameters(context);
+  // RV4: a revision goes up by one, from 0 too.
+  const next = version === 0 && api.id !== revision.id ? api.version : Math.min(version + 1, api.version);
+  const entry = planned && { name: api.name, version: next, parameters: planned };
+  return { module, differences: [...versionChangeOf(api, { key, version, next, known }), ...differences], entry };
+}
+
+function versionChangeOf(
+  { name, maturity }: ModuleApi,
+  { key, version, next, known }: Readonly<Record<"version" | "next", number>> & { readonly key: string; readonly known: ComparingModule },
+): readonly changes.Difference[] {
+  if (version > 0) return changes.changedOf(key, { version: [`${version}`, `${next}`] }, changes.BY_PLAN);
+  const caution = maturity === "experimental" ? "Do not put money behind an experimental module." : known.planForm?.note;
+  return [
+    { sign: "+", key, text: `the module ${name}${maturity === undefined ? "" : ` (${maturity})`}`, remedy: changes.BY_PLAN, caution },
+  ];
+}
+
+/** As JSON of a plan file, with every parameter. */
+function parametersOf(
+  { api, key, details, planned }: VenueModule,
+  known: ComparingModule,
+  venue: Venue,
+): Readonly<Record<string, unknown>> {
+  if (key !== undefined) {
+    const values = api.legacy === undefined ? api.parameters.decode(planned.parameters, 0) : undefined;
+    return values === undefined ? {} : (api.parameters.schema.write(values) as Record<string, unknown>);
+  }
+  const given = isRecord(details) ? details : {};
+  const readable = readableFieldsOf(api, known.planForm);
+  const defaults = Object.entries(defaultParametersOf(known, planTermsOf(venue)));
+  return { ...Object.fromEntries(defaults.filter(([name]) => !Object.hasOwn(given, readable.get(name)?.alias ?? name))), ...given };
+}

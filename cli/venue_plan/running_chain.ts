@@ -1,0 +1,64 @@
+/** Reads a chain, and a venue file with that chain's accounts and asset numbers. */
+
+import { readState } from "../../modules/venue/client/views.ts";
+import { clientOf } from "../../node/cli/client.ts";
+import { answered, type NodeChoice, rpcOf } from "../../node/cli/node_option.ts";
+import { type RunningChain, versionOf } from "../../node/cli/venue_changes.ts";
+import { readVenue } from "../../node/venue_file/read.ts";
+import type { Venue, VenueModuleEntry } from "../../node/venue_file/venue.ts";
+import { InputError } from "../../types/assets/units.ts";
+import type { AccountId } from "../../types/ids.ts";
+import { type VenueState, venue as venueApi } from "../../types/venue/venue.ts";
+import { fetchModules } from "../module.ts";
+import { fetchPlanNames } from "../upgrade_check.ts";
+import type { NetworkFolder } from "./network_folder.ts";
+
+export interface GovernedChain extends RunningChain {
+  /** Undefined while the module `venue` is not active. */
+  readonly keys: VenueState | undefined;
+}
+
+/** Throws CommandFailure or ClientError. */
+export async function readChain({ node }: NodeChoice): Promise<GovernedChain> {
+  const choice = { node };
+  const list = await fetchModules(choice);
+  const client = clientOf(choice);
+  // First, so that an announcement that runs meanwhile is seen as waiting or as done, and never as missing.
+  const keys = versionOf({ list }, venueApi) === 0 ? undefined : await readState(client);
+  const rpc = rpcOf(choice);
+  const [genesis, catalog, names] = await Promise.all([rpc.genesis(), rpc.catalog(), fetchPlanNames(choice, list)]);
+  const announced = keys?.announcements ?? [];
+  return { node, client, list, keys, announced, names, genesis: answered(genesis, choice).genesis, catalog: answered(catalog, choice) };
+}
+
+interface Reading {
+  readonly modules: readonly VenueModuleEntry[];
+  readonly chain: RunningChain;
+  readonly folder: NetworkFolder | undefined;
+}
+
+/** Throws CommandFailure. */
+export async function readVenueOf(file: string, { modules, chain: { catalog }, folder }: Reading): Promise<Venue> {
+  function accountOf(name: string, given: AccountId | undefined): AccountId {
+    const founded = folder?.names.get(name);
+    const id = folder?.isTestnet === true ? (founded ?? given) : (given ?? founded);
+    if (id !== undefined) return id;
+    const byId = `write its id under "accounts", as in "${name}: { id: ... }"`;
+    if (folder === undefined)
+      throw new InputError(`the id of ${name} is not known; name the network's directory with --network, or ${byId}`);
+    throw new InputError(`${name} is a new account; make its key with "sealstone keys", and ${byId}`);
+  }
+  const first = await readVenue(file, { modules, accountOf });
+  const named = catalog.assets.filter(({ isNamed }) => isNamed);
+  // On a chain without symbols, the file's order gives the numbers, as in a genesis.
+  if (named.length === 0) return first;
+  const assetNumbers = new Map(named.map(({ symbol, asset }) => [symbol, asset]));
+  const taken = new Set(catalog.assets.map(({ asset }) => asset));
+  let free = 0;
+  for (const { symbol } of first.assets.filter((each) => !assetNumbers.has(each.symbol))) {
+    do free++;
+    while (taken.has(free));
+    assetNumbers.set(symbol, free);
+  }
+  return readVenue(file, { modules, accountOf, assetNumbers });
+}

@@ -1,0 +1,148 @@
+/** The SDK client behind one instance of the exchange class, and how CCXT's symbols and account types map to markets and subaccounts. */
+
+import { type Catalog, findMarket, isSettled, type MarketInfo } from "../../client/catalog.ts";
+import { parseId } from "../../client/keys.ts";
+import { MarketsContext } from "../../client/markets/context.ts";
+import { type Client, createClient } from "../../client/modules/client.ts";
+import { ClientError, show } from "../../client/modules/errors.ts";
+import type { ClientOptions } from "../../client/modules/session.ts";
+import { flagOf, MarginContext } from "../../modules/margin/client/context.ts";
+import { MARGIN_SUBACCOUNT } from "../../modules/margin/client/terms.ts";
+import type { Output } from "../../modules/margin/client/views.ts";
+import type { SubaccountId } from "../../types/markets/markets.ts";
+import { Refusal } from "./errors.ts";
+import type { Exchange, Params } from "./library.ts";
+import { OrderMemory } from "./order_memory.ts";
+
+export type MarketType = "spot" | "swap";
+
+const PROXY_SETTINGS = ["proxy", "proxyUrl", "httpProxy", "httpsProxy", "socksProxy"];
+const REQUEST_DEADLINE_MS = 5_000;
+
+const connections = new WeakMap<Exchange, { readonly settings: string; readonly connection: Connection }>();
+
+/** CCXT lets a bot change its key, address and timeout at any time, so they are compared at each call. */
+export function connectionOf(exchange: Exchange): Connection {
+  const { urls, timeout, options } = exchange;
+  const proxy = PROXY_SETTINGS.find((name) => Boolean(Reflect.get(exchange, name)));
+  if (proxy !== undefined) throw new Refusal("InvalidProxySettings", `does not use \`${proxy}\`. Pass a \`fetch\` in \`options.client\`.`);
+  const seed = exchange.privateKey || exchange.secret || undefined;
+  const settings = JSON.stringify([urls.api, seed, timeout, options.chainId]);
+  const known = connections.get(exchange);
+  if (known?.settings === settings) return known.connection;
+  if (seed !== undefined && parseId(seed) === undefined)
+    throw new Refusal("AuthenticationError", "needs the seed of an account or an agent as `secret`: 64 hex digits.");
+  const client = createClient({
+    url: urls.api,
+    account: seed,
+    chainId: options.chainId as string | undefined,
+    deadlineMs: timeout,
+    requestDeadlineMs: Math.min(timeout, REQUEST_DEADLINE_MS),
+    ...(options.client as ClientOptions | undefined),
+  });
+  const connection = new Connection(exchange, client, known?.connection.memory ?? new OrderMemory());
+  connections.set(exchange, { settings, connection });
+  return connection;
+}
+
+export class Connection {
+  readonly exchange: Exchange;
+  readonly client: Client;
+  readonly memory: OrderMemory;
+  readonly markets: MarketsContext;
+  readonly margin: MarginContext;
+  /** CL23: the SDK forgets its catalog when a transaction fails, but an order must be reported also while no node answers. */
+  #listed: readonly MarketInfo[] = [];
+
+  constructor(exchange: Exchange, client: Client, memory: OrderMemory) {
+    this.exchange = exchange;
+    this.client = client;
+    this.memory = memory;
+    this.markets = new MarketsContext(client);
+    this.margin = new MarginContext(client);
+  }
+
+  get prove(): boolean | undefined {
+    return flagOf(this.exchange.options.prove as boolean | undefined, "options.prove");
+  }
+
+  /** Throws CCXT's BadSymbol or ArgumentsRequired. */
+  market(symbol: string | undefined): Promise<MarketInfo> {
+    return this.marketAt(this.exchange.market(symbol).numericId);
+  }
+
+  /** For an argument that may be left out. */
+  async filter(symbol: string | undefined): Promise<MarketInfo | undefined> {
+    return symbol === undefined || symbol === null ? undefined : await this.market(symbol);
+  }
+
+  async marketAt(number: number): Promise<MarketInfo> {
+    return this.#listed.find(({ market }) => market === number) ?? findMarket(await this.readCatalog(), number);
+  }
+
+  /** False also for a future or an option that has expired, which the catalog may no longer list. */
+  async isOffered(number: number): Promise<boolean> {
+    if (number > (this.#listed.at(-1)?.market ?? 0)) await this.readCatalog();
+    return this.#listed.some((each) => each.market === number && isOffered(each));
+  }
+
+  async readCatalog(): Promise<Catalog> {
+    const catalog = await this.markets.readCatalog();
+    this.#listed = catalog.markets;
+    return catalog;
+  }
+
+  symbolOf(market: MarketInfo): string {
+    return symbolOf(market, this.#listed);
+  }
+
+  /** X10: an agent has one subaccount for both types. */
+  async account(type: MarketType, params: Params): Promise<SubaccountId> {
+    if (this.client.account === undefined) throw new Refusal("AuthenticationError", "needs a seed as `secret` for this call.");
+    const { spotSubaccount = 0, swapSubaccount = MARGIN_SUBACCOUNT } = this.exchange.options;
+    const subaccount = params.subaccount ?? (type === "spot" ? spotSubaccount : swapSubaccount);
+    const account = await this.markets.tradedFor({ subaccount: subaccount as number });
+    if (account.number === (params.subaccount ?? account.number)) return account;
+    throw new Refusal("PermissionDenied", `has the key of an agent that serves subaccount ${account.number}, not ${show(subaccount)}.`);
+  }
+
+  /** The subaccount of the market, or without one those of both types. */
+  async accounts(market: MarketInfo | undefined, params: Params): Promise<readonly SubaccountId[]> {
+    if (market !== undefined) return [await this.account(typeOf(market), params)];
+    const [spot, swap] = await Promise.all([this.account("spot", params), this.account("swap", params)]);
+    return spot.number === swap.number ? [spot] : [spot, swap];
+  }
+
+  /** Undefined if the subaccount is no margin account, or the chain has no perpetuals. */
+  async health({ owner, number }: SubaccountId): Promise<Output<"health"> | undefined> {
+    try {
+      return await this.margin.health({ owner, subaccount: number });
+    } catch (error) {
+      if (error instanceof ClientError && error.reason === "moduleInactive") return undefined;
+      throw error;
+    }
+  }
+}
+
+export const typeOf = ({ isContract }: MarketInfo): MarketType => (isContract ? "swap" : "spot");
+
+/** The class has spot markets and perpetuals. It leaves out settled perpetuals, dated futures and options, with their orders and trades. */
+export const isOffered = (market: MarketInfo): boolean => !isSettled(market) && market.series === undefined;
+
+/** CCXT's unified symbol: "ETH/USD" or "BTC/USD:USD". Where the catalog adds a number to tell two markets apart, it is added here too. */
+function symbolOf(market: MarketInfo, all: readonly MarketInfo[]): string {
+  if (market.series !== undefined) return market.symbol;
+  const plainOf = ({ base, quote, isContract }: MarketInfo): string =>
+    `${base.symbol}/${quote.symbol}${isContract ? `:${quote.symbol}` : ""}`;
+  const namesakes = all.filter((each) => !each.series && each.base.symbol === market.base.symbol && plainOf(each) === plainOf(market));
+  const holder = namesakes.at(market.isContract ? 0 : -1);
+  return holder?.market === market.market ? plainOf(market) : `${plainOf(market)}#${market.market}`;
+}
+
+/** `since`, `until` and `limit`. CCXT's callers pass null as well as undefined. */
+export function countOf(value: unknown, name: string): number | undefined {
+  if (value === undefined || value === null) return undefined;
+  const least = name === "limit" ? 1 : 0;
+  if (typeof value === "number" && value >= least && value <= Number.MAX_SAFE_INTEGER) return Math.floor(value);
+  throw new Refusal("BadRequest", `needs a number from ${least} on as \`${name}\`, not ${show(value)}.`);
+}

@@ -1,0 +1,197 @@
+/** `sealstone module` and `sealstone upgrade` against a real validator, whose application goes from version 1 to version 2. */
+
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import t from "tap";
+import { maturityOf } from "../../cli/maturity.ts";
+import { createTrader, openAccount, prepareBundle, signOpen, transfer } from "../../client/index.ts";
+import { declarationHashOf } from "../../crypto/table_proof.ts";
+import { runRegistration } from "../../modules/builders/commands/registration.ts";
+import { markets } from "../../modules/markets/api.ts";
+import { withApplication } from "../../node/modules/application_file.ts";
+import { FEE_ASSET } from "../../testnet/parameters.ts";
+import { toHex } from "../../types/bytes.ts";
+import { declarationFromJson } from "../../types/modules/declaration_json.ts";
+import { joinUpgradedChain, jsonOf, makeKeys, said, until } from "../released/local_nodes.ts";
+import { MODULES } from "../support/modules.ts";
+import { runSealstone } from "../support/run_sealstone.ts";
+import { SHOP_FILE, startShopChain } from "../support/shop_chain.ts";
+
+t.setTimeout(240_000);
+
+const { directory, configFile, chainId, node, seeds, accounts } = await startShopChain(t);
+const at = (name: string): string => join(directory, name);
+writeFileSync(at("alice.seed"), toHex(seeds[0] as Uint8Array));
+const PAYER = ["--seed-file", at("alice.seed")];
+const online = (...args: string[]) => runSealstone(...args, "--node", node.rpcUrl);
+const shop = (...args: string[]) => online("module", "shop", ...args);
+const NOTE = "--not a flag\u001b[2J";
+const OFFER = ["offer", "--item", "tea", "--price", "12", `--note=${NOTE}`, "--count", "3", ...PAYER];
+
+t.test("module: lists the modules, and derives help from the declaration", async (t) => {
+  const listed = { name: "shop", version: 1, operations: ["offer", "give"], tables: ["offers", "gifts"], queries: ["total"] };
+  t.hasStrict((await online("module", "list")).json, { modules: [{ name: "revision" }, listed], plan: null });
+  t.match(await shop(), { code: 0, stdout: /offer \[options\].*offers \[options\].*total.*events.*taken: Offer another item\./s });
+  t.match(await shop("give", "--help"), { code: 0, stdout: /--to <account>.*--tag <bytes>\s+at most 4 bytes in hex.*--no-wrap <bool>/s });
+  t.match(await runSealstone("module", "--help"), { code: 0, stdout: /module list/ }, "without a node");
+});
+
+t.test("MK61: module and upgrade plan show each module's level, and the plan file has none", async (t) => {
+  t.hasStrict((await online("module", "list")).json.modules, [{ maturity: "beta" }, { name: "shop", maturity: null }]);
+  t.match((await online("module", "revision", "--help")).stdout, "\nMaturity: beta\n");
+  t.notMatch((await shop()).stdout, "Maturity");
+  const { json } = await online("upgrade", "plan", "markets", "rollups", "--height", "+100", "--out", at("levels.json"));
+  t.hasStrict(json.maturity, { markets: "stable", programs: "beta", rollups: "experimental" });
+  t.notMatch(readFileSync(at("levels.json"), "utf8"), "maturity");
+  const served = { id: markets.id, declarationHash: declarationHashOf(markets) };
+  const cases = [served, { ...served, declaration: { maturity: "beta" } }, { ...served, declarationHash: "0".repeat(64) }];
+  t.strictSame(cases.map(maturityOf), ["stable", "beta", null], "without the node's word, only for the same declaration");
+});
+
+t.test("module: sends operations, and reads tables, queries and events", async (t) => {
+  const sent = await shop(...OFFER, "--sealed");
+  t.match(sent, { code: 0, json: { result: "ok" } });
+  t.match(await shop(...OFFER), { code: 1, json: { result: "taken" }, stderr: "taken: Offer another item." });
+  const to = accounts[1].id;
+  const given = await shop("give", "--to", `0x${to.toUpperCase()}`, "--tag", "0AFF", "--no-wrap", "false", ...PAYER);
+  t.hasStrict((await jsonOf(node, `transactions/${given.json.hash}/details`)).operations, [{ terms: { to, tag: "0aff", noWrap: false } }]);
+  await until("it is certified", async () => (await shop("gifts", "--to", to, "--prove")).code === 0);
+  const value = { seller: accounts[0].id, price: "12", note: NOTE, count: 3 };
+  const proven = await shop("offers", "--item", "tea", "--prove", "--chain", chainId);
+  t.hasStrict(proven.json, { value, isProven: true });
+  t.notMatch(proven.stdout, "\u001b");
+  t.hasStrict((await shop("offers", "--item", "coffee")).json, { value: null, isProven: false });
+  t.hasStrict((await shop("gifts")).json, { entries: [{ key: { to }, value: { tag: "0aff" } }], next: null });
+  t.hasStrict((await shop("total", "--item", "tea", "--times", "2")).json, { output: { total: "24" } });
+  await until("the events are written", async () => (await shop("events", "given")).json.events.length > 0);
+  t.hasStrict((await shop("events", "offered", "--item", "tea")).json.events, [{ transaction: sent.json.hash, fields: { price: "12" } }]);
+});
+
+t.test("pay: its JSON says what was paid to whom, however the amount was given", async (t) => {
+  const to = accounts[1].id;
+  const paid = { code: 0, to, amount: "0.25", units: "250000", asset: FEE_ASSET, reference: null };
+  t.hasStrict((await online("pay", "0.250", "--to", to, ...PAYER)).json, paid);
+  t.hasStrict((await online("pay", "--amount", "250000", "--to", to, ...PAYER)).json, paid);
+  const unknown = await online("pay", "--amount", "5", "--asset", "77", "--to", to, ...PAYER);
+  t.hasStrict(unknown, { code: 1, json: { amount: null, units: "5", asset: 77 } }, "an asset that does not exist");
+});
+
+t.test("--text: a pipe gets the text for people, and JSON again without it", async (t) => {
+  const cases = [
+    [["pay", "0.25", "--to", accounts[1].id, ...PAYER, "--text"], /^Paid 0\.25 /m],
+    [["module", "list", "--text"], /^Module +Version/m],
+    [["module", "--text", "shop", "offers", "--item", "tea"], /^ *price: +12$/m],
+    [["module", "shop", "offers", "--item", "tea", "--text"], /^ *price: +12$/m],
+  ] as const;
+  const results = [];
+  for (const [words] of cases) results.push(await online(...words));
+  for (const [at, [words, stdout]] of cases.entries()) t.match(results[at], { code: 0, stdout }, words.join(" "));
+  t.ok((await online("module", "list")).json);
+  t.match(await online("why", "--text", "--json"), { code: 1, stderr: /exclude each other/ });
+});
+
+t.test("CL14: module: with --chain it signs only by a declaration that a proof covers", async (t) => {
+  const offer = (item: string) => shop(...OFFER, "--item", item, "--chain", chainId);
+  t.match(await offer("rice"), { code: 0, json: { result: "ok" } });
+  // The node swaps the names of two operations, and reports the hash that fits.
+  const honest = globalThis.fetch;
+  t.teardown(() => Object.assign(globalThis, { fetch: honest }));
+  globalThis.fetch = async (url, init) => {
+    const response = await honest(url, init);
+    if (!String(url).endsWith("/v1/modules")) return response;
+    const list = await response.json();
+    const active = list.modules.at(-1);
+    active.declaration.operations.reverse();
+    active.declarationHash = declarationHashOf(declarationFromJson(active.declaration).api);
+    return Response.json(list);
+  };
+  t.match(await offer("salt"), { code: 1, stderr: /^otherDeclaration/, stdout: /^$/ });
+});
+
+t.test("module: each mistake is named", async (t) => {
+  const cases = [
+    [["shpo"], /"shpo" is not active on this chain \(did you mean "shop"\?\)/],
+    [["shop", "ofer"], /unknown command 'ofer'.*offer/s],
+    [["shop", "offer", "--item", "tea"], /required option '--price <u128>'/],
+    [["shop", ...OFFER, "--price", "1.5"], /'1\.5' is invalid\. Expected a whole number from 0/],
+    [["shop", ...OFFER, "--item", "x".repeat(17)], /at most 16 bytes/],
+    [["shop", "offers", "--prove"], /whole key; missing: item/],
+    [["shop", "offers", "--item", "tea", "--count", "2"], /belong to a page/],
+    [["shop", "gifts", "--to", accounts[0].id, "--prove"], /absenceUnprovable/],
+    [["shop", "offers", "--chain", "ab".repeat(32)], /runs chain/],
+    [["list", "--all"], /"--all" is not expected/],
+  ] as const;
+  for (const [words, stderr] of cases) t.match(await online("module", ...words), { code: 1, stderr, stdout: /^$/ }, words.join(" "));
+});
+
+async function signed(name: string, change: object, key = ["--config", configFile]): Promise<string> {
+  const { height, nextSequence: sequence } = (await online("upgrade", "show")).json;
+  const plan = { chainId, name, sequence, height: height + 100_000, modules: [{ name: "shop", version: 2 }], ...change };
+  writeFileSync(at(`${name}.json`), JSON.stringify(plan));
+  const { code, stderr } = await runSealstone("upgrade", "sign", at(`${name}.json`), ...key, "--application", SHOP_FILE, "--out", at(name));
+  return code === 0 ? at(name) : stderr;
+}
+const submit = (...files: string[]) => online("upgrade", "submit", ...files, ...PAYER, "--application", SHOP_FILE);
+
+t.test("upgrade: what the chain would refuse is not submitted, and says why", async (t) => {
+  await makeKeys(directory, "stranger");
+  const good = await signed("good", {});
+  const file = JSON.parse(readFileSync(good, "utf8"));
+  writeFileSync(at("damaged"), JSON.stringify({ ...file, chainId: "ab".repeat(32) }));
+  const stranger = await signed("stranger", {}, ["--key-file", at("stranger-keys.json")]);
+  const cases = [
+    [[stranger], /not signed by a current validator.*planQuorum.*weight 0 of 1/s],
+    [[at("good.json")], /planQuorum/],
+    [[await signed("late", { height: 1 })], /planTooLate/],
+    [[await signed("skipping", { sequence: 5 })], /planSequence/],
+    [[good, at("late.json")], /are of different plans/],
+    [[at("damaged")], /is damaged \(the signature does not verify\)/],
+  ] as const;
+  for (const [files, stderr] of cases) t.match(await submit(...files), { code: 1, stderr, stdout: /^$/ }, String(stderr));
+  t.match(await signed("foreign", { chainId: "ab".repeat(32) }), /this validator runs chain/);
+  t.match(await signed("good", {}), /exists and is not replaced/);
+  t.match(await runSealstone("upgrade", "sign", good, "--config", configFile, "--out", at("again")), {
+    stderr: /sign the plan file itself/,
+  });
+  t.match((await online("upgrade", "show")).json, { nextSequence: 1, pending: null });
+});
+
+t.test("upgrade: a plan is pending, is cancelled, and a later one replaces the module", async (t) => {
+  const accepted = await submit(at("good"), at("good"));
+  t.match(accepted, { code: 0, json: { result: "ok", signatures: { hasQuorum: true, signedWeight: 1 } } });
+  t.match((await jsonOf(node, `transactions/${accepted.json.transaction}/details`)).operations, [{ kind: "kernel.submitPlan" }]);
+  const pending = { name: "good", modules: [{ name: "shop", version: 2, isInstalled: true }] };
+  t.hasStrict((await online("upgrade", "show")).json, { nextSequence: 2, pending });
+  t.match(await submit(at("good")), { code: 1, stderr: /planSequence/ });
+  t.equal((await submit(await signed("cancel", { modules: [] }))).code, 0);
+  const { height } = (await online("upgrade", "show")).json;
+  t.equal((await submit(await signed("soon", { height: height + 60 }))).code, 0);
+  await until("version 2 runs", async () => (await online("upgrade", "show")).json.active.at(-1).version === 2);
+  t.match((await online("upgrade", "show")).json, { pending: null, lastPlan: { name: "soon", isApplied: true } });
+  t.match((await shop("offers", "--item", "tea", "--prove")).json, { value: { price: "12" } }, "the routes of version 2 respond");
+  t.match(await shop("retract", "--item", "tea", ...PAYER), { code: 0 });
+  t.equal((await shop("events", "offered", "--item", "tea")).json.events.length, 1, "the events of version 1 stay");
+});
+
+t.test("UP9: a plan activates builders; a new builder registers and builds a block", async (t) => {
+  const { height } = (await online("upgrade", "show")).json;
+  const modules = [{ name: "builders", version: 1, parameters: { bondMin: "1000" } }];
+  t.equal((await submit(await signed("builders", { height: height + 30, modules }))).code, 0);
+  await until("it takes bids", async () => (await jsonOf(node, "status")).builders !== null);
+  const joining = { name: "b0", role: { builder: { strategy: "plain" } }, refusal: /takes no builders/ };
+  const builder = await joinUpgradedChain(t, { directory, node, modules: await withApplication(MODULES, SHOP_FILE), ...joining });
+  const payer = createTrader({ rpc: node.rpc, chainId, account: accounts[1], deadlineMs: 60_000 });
+  const own = { account: builder.account, to: builder.account, asset: FEE_ASSET };
+  await payer.send([openAccount(own), transfer({ ...own, amount: 10_000n })]);
+  t.match(await said(() => runRegistration("register", ["--config", builder.config, "--bond", "5000", "--rpc", node.rpcUrl])), { code: 0 });
+  await until("the validator has a link with it", async () => (await jsonOf(node, "status")).builders.links === 1);
+  const { executedHeight: from } = await jsonOf(node, "status");
+  const terms = { account: accounts[1], chainId, nonce: 50, expiryHeight: from + 200, feeMax: 100n };
+  const { transaction } = signOpen({ ...terms, operations: [transfer({ ...own, amount: 500n })] });
+  const { bundle } = prepareBundle({ transactions: [transaction], from, to: from + 200, tip: 500n });
+  t.hasStrict(await builder.rpc.submitBundle(bundle), { ok: true });
+  await until("the bundle is settled", async () =>
+    ["included", "notIncluded"].includes((await jsonOf(builder, `bundles/${bundle.id}`)).status),
+  );
+  t.hasStrict(await jsonOf(builder, `bundles/${bundle.id}`), { status: "included" });
+});

@@ -1,0 +1,140 @@
+/** A node in the test's process, without consensus or sockets: the real ledger, history and RPC, with a block for each transaction. It has
+ *  ETH/USD and the perpetuals on BTC and ETH. All have a tick and a lot of 0.01, and the marks begin at 100. */
+
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import type { Test } from "tap";
+import { margin, markets, testnetAccount } from "../../../client/index.ts";
+import { testnetSeed } from "../../../client/testnet.ts";
+import { chainIdOf } from "../../../crypto/hashes.ts";
+import { plannedModuleOf } from "../../../crypto/table_proof.ts";
+import { createLedger } from "../../../ledger/ledger.ts";
+import { COIN, idOf, MarginWorld, USD } from "../../../modules/margin/test/margin_world.ts";
+import { TradedNode } from "../../../modules/markets/test/traded_node.ts";
+import { state as optionsState } from "../../../modules/options/state/index.ts";
+import { PARAMETERS } from "../../../modules/options/test/options_world.ts";
+import { symbols } from "../../../modules/symbols/api.ts";
+import { createRpcApp } from "../../../node/rpc/app.ts";
+import { kernelNode } from "../../../node/rpc/modules/index.ts";
+import { accountResponseOf } from "../../../node/rpc/readers/account_response.ts";
+import { toHex } from "../../../types/bytes.ts";
+import { genesisWith } from "../../client/fake_node.ts";
+import { BLOCK_HASH, EXPIRED, fakeCore } from "../../node/rpc/fake_core.ts";
+import { hostedWith, STATES } from "../../support/modules.ts";
+import { createNativeClient } from "../../support/native_client.ts";
+
+export const NODE_URL = "http://node.invalid";
+export const FAST = { prove: false } as const;
+export const seedOf = (index: number): string => toHex(testnetSeed(index));
+
+class NamedWorld extends MarginWorld {
+  override create() {
+    const { validators, epoch } = genesisWith([]);
+    const { balances, plan } = this.genesis;
+    const funded = [0, 1, 2, 3, 4, 5, 6, 7].flatMap((index) =>
+      [USD, COIN].map((asset) => ({ account: testnetAccount(index).id, asset, amount: 10n ** 15n })),
+    );
+    const modules = [plannedModuleOf(symbols, { registrar: idOf("venue"), assets: `${USD}=USD,${COIN}=ETH` }), ...plan.modules];
+    this.genesis = {
+      ...this.genesis,
+      validators,
+      epoch,
+      balances: [...balances, ...funded],
+      plan: { ...plan, modules: modules.toSorted((a, b) => a.id - b.id) },
+    };
+    return createLedger({ genesis: this.genesis, chainId: chainIdOf(this.genesis), modules: STATES });
+  }
+}
+
+export function openVenue(t: Test) {
+  const world = new NamedWorld({ fees: { takerPpm: 500, makerPpm: 100 }, later: [{ state: optionsState, parameters: PARAMETERS }] });
+  const { ledger, genesis } = world;
+  const { chainId } = ledger;
+  const folder = mkdtempSync(join(tmpdir(), "sealstone-ccxt-"));
+  const history = new TradedNode(t, { folder, world });
+  const context = { chainId, ledger, certified: () => undefined, dataDirectory: folder, keepsHistory: true, store: { oldestHeight: 1 } };
+  const kernel = kernelNode.start({ ...context, log: { warn: (...reported) => t.fail(JSON.stringify(reported)) } });
+  t.teardown(() => [history.stop(), kernel.stop(), rmSync(folder, { recursive: true })]);
+
+  /** `held`: while it is a list, submitted transactions wait in it. `answer` may respond in the node's place. */
+  const faults = { held: undefined, answer: undefined };
+  const statuses = new Map();
+  const executePlainly = ledger.execute.bind(ledger);
+  ledger.execute = (block) => {
+    const result = history.record(block, executePlainly);
+    kernel.onExecuted(block, result);
+    for (const [index, { hash, code, operationCodes }] of result.receipts.entries())
+      statuses.set(hash, {
+        status: "final",
+        height: block.height,
+        index,
+        place: { lane: "open", position: index, paid: 0n },
+        blockHash: BLOCK_HASH,
+        code,
+        operationCodes,
+      });
+    return result;
+  };
+  const execute = (transactions) => void ledger.execute({ ...world.block([]), transactions });
+
+  function submit(bytes: Uint8Array) {
+    const { transaction } = ledger.parse(bytes);
+    const known = statuses.get(transaction.hash);
+    if (known === undefined) {
+      statuses.set(transaction.hash, { status: "pending" });
+      if (faults.held === undefined) execute([transaction]);
+      else faults.held.push(transaction);
+    }
+    return { hash: transaction.hash, refusal: known?.refusal };
+  }
+
+  const plain = fakeCore();
+  const core = {
+    ...plain,
+    chainId,
+    genesis,
+    declared: ledger.modules,
+    submit: async (transactions) => transactions.map(submit),
+    transaction: (hash) => statuses.get(hash) ?? plain.transaction(hash),
+    blockAt: () => undefined,
+    account: (query) => accountResponseOf(query, { ledger, certified: undefined, waitingNonces: [] }),
+    assets: (page) => ledger.query("assets", page),
+    describeCode: (code) => ledger.describeCode(code),
+    get replica() {
+      return { ...plain.replica, finalHeight: ledger.height, executedHeight: ledger.height, provenHeight: ledger.height };
+    },
+  };
+  const service = {
+    get current() {
+      return { ...history.reads(), certified: () => undefined };
+    },
+  };
+  const modules = hostedWith({ markets: service, kernel });
+  const app = createRpcApp({ core, modules, requestsMax: 100, onError: (error) => t.error(error) });
+  const fetch = async (url: string, init: RequestInit) => (await faults.answer?.(url, init)) ?? app.request(url, init);
+
+  return {
+    world,
+    faults,
+    /** For the exchange class. Nothing is certified here, so nothing can be proven. */
+    configOf: (index: number | undefined, more = {}) => ({
+      secret: index === undefined ? undefined : seedOf(index),
+      urls: { api: NODE_URL },
+      enableRateLimit: false,
+      options: { ...FAST, client: { fetch } },
+      ...more,
+    }),
+    clientOf: (index: number) =>
+      createNativeClient({ url: NODE_URL, account: testnetAccount(index), fetch })
+        .use(markets)
+        .use(margin),
+    /** Ends the holding back: the transactions are executed, or else they expire. */
+    release({ executes }: { readonly executes: boolean }): void {
+      const { held } = faults;
+      faults.held = undefined;
+      if (executes) execute(held);
+      else for (const { hash } of held) statuses.set(hash, { status: "unknown", refusal: EXPIRED });
+    },
+  };
+}
