@@ -121,7 +121,7 @@ export {
   type RollupSummary,
   rollup,
 } from "../modules/rollups/client/index.ts";
-export type { AmountInput, AmountView } from "../modules/settlement/client/amounts.ts";
+export type { AmountInput, AmountView } from "./modules/amounts.ts";
 export {
   type Acceptance,
   type DividendView,

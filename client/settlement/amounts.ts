@@ -1,1 +1,1 @@
-/** A released path. */ export * from "../../modules/settlement/client/amounts.ts";
+/** A released path. */ export * from "../modules/amounts.ts";

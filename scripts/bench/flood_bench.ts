@@ -7,7 +7,7 @@ import { signOpen } from "../../client/open.ts";
 import { transfer } from "../../client/operations.ts";
 import { createRpc, type Rpc } from "../../client/rpc.ts";
 import { feeFor } from "../../client/seal.ts";
-import { DEPOSIT, FIRST_PRICE } from "../../modules/markets/sim/testnet/parameters.ts";
+import { DEPOSIT, FIRST_PRICE } from "../../testnet/modules/market_parameters.ts";
 import type { Testnet, TestnetAccount } from "../../testnet/embedded.ts";
 import { startFlood } from "../../testnet/flood/flood.ts";
 import { FEE_ASSET } from "../../testnet/parameters.ts";

@@ -3,6 +3,7 @@
 
 import { posix } from "node:path";
 import ts from "typescript";
+import { findNeedsError, type Needs, readNeeds } from "./module_needs.ts";
 import { findPartError, partOf, ROWS_OF_PARTS } from "./module_parts.ts";
 import { type Finding, folderOf, lineOfNode, type Project, type SourceFile, walk } from "./project.ts";
 
@@ -81,7 +82,8 @@ interface Import {
 
 export function checkImports(project: Project): Finding[] {
   const imports = new Map(project.sources.map((file) => [file, importsOf(file)]));
-  return [...[...imports].flatMap(([file, found]) => found.flatMap((each) => validate(file, each))), ...findCircles(imports)];
+  const needs = readNeeds(project);
+  return [...[...imports].flatMap(([file, found]) => found.flatMap((each) => validate(file, each, needs))), ...findCircles(imports)];
 }
 
 /** Each import that closes a circle. Type imports count too; a dynamic import does not, since it is how a list loads its entries. */
@@ -102,7 +104,7 @@ function findCircles(imports: ReadonlyMap<SourceFile, readonly Import[]>): Findi
   return [...files.values()].flatMap((file) => visit(file, [file.path]));
 }
 
-function validate(file: SourceFile, { node, specifier, isTypeOnly }: Import): Finding[] {
+function validate(file: SourceFile, { node, specifier, isTypeOnly }: Import, needs: Needs): Finding[] {
   const refuse = (rule: string, message: string): Finding[] => [{ path: file.path, line: lineOfNode(file, node), rule, message }];
   if (RELEASED_PATH.test(file.text)) return [];
   const row = rowOf(file);
@@ -114,7 +116,7 @@ function validate(file: SourceFile, { node, specifier, isTypeOnly }: Import): Fi
     const isForSdk = SDK_IMPORTERS.includes(file.path) && ["api", "client"].includes(partOf(target) ?? "");
     const isAllowed = partOf(file.path) !== undefined || MODULE_IMPORTERS.includes(row) || isForSdk;
     const error = isAllowed
-      ? findPartError({ from: file.path, to: target })
+      ? (findPartError({ from: file.path, to: target }) ?? findNeedsError({ from: file.path, to: target }, needs))
       : `${row} may not import a module: take the list as an argument`;
     return error === undefined ? [] : refuse("import-direction", `${error} (${specifier})`);
   }

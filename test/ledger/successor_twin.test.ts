@@ -7,7 +7,7 @@ import { plannedModuleOf } from "../../crypto/table_proof.ts";
 import { createLedger } from "../../ledger/ledger.ts";
 import { channels } from "../../modules/channels/api.ts";
 import { namespaces } from "../../modules/namespaces/api.ts";
-import { slotsOf } from "../../modules/oracles/sim/slots.ts";
+import { slotsOf } from "../../simulator/modules/slots.ts";
 import { programs } from "../../modules/programs/api.ts";
 import { rollups } from "../../modules/rollups/api.ts";
 import { bankCode } from "../../modules/rollups/sim/bank_program.ts";

@@ -13,6 +13,10 @@ function rulesBrokenBy(path: string, text: string): string[] {
   try {
     mkdirSync(dirname(join(root, path)), { recursive: true });
     writeFileSync(join(root, path), text);
+    for (const [name, needs] of Object.entries({ a: "b", b: "c", c: "", d: "a" })) {
+      mkdirSync(join(root, "modules", name, "wire"), { recursive: true });
+      writeFileSync(join(root, "modules", name, "wire", "first.ts"), `export const first = {\n  needs: [${needs}],\n};\n`);
+    }
     const project = readProject(root);
     return [...checkImports(project), ...checkPurity(project)].map(({ rule }) => rule);
   } finally {
@@ -26,6 +30,15 @@ const IMPORTS: readonly (readonly [from: string, to: string, isAllowed: boolean]
   ["ledger/a.ts", "modules/a/api.ts", false],
   ["simulator/a.ts", "modules/a/sim/index.ts", false],
   ["modules/a/api.ts", "modules/b/api.ts", true],
+  ["modules/a/api.ts", "modules/c/api.ts", true],
+  ["modules/a/api.ts", "modules/d/api.ts", false],
+  ["modules/a/sim/index.ts", "modules/d/sim/index.ts", false],
+  ["modules/a/test/a.ts", "modules/d/sim/index.ts", true],
+  ["modules/a/wire/a.ts", "modules/a/client/index.ts", false],
+  ["modules/a/client/index.ts", "modules/a/state/index.ts", false],
+  ["client/index.ts", "modules/a/client/index.ts", true],
+  ["client/index.ts", "modules/a/state/index.ts", false],
+  ["client/rpc.ts", "modules/a/api.ts", false],
   ["modules/a/api.ts", "ledger/a.ts", false],
   ["modules/a/panel.tsx", "client/rpc.ts", true],
   ["modules/a/panel.tsx", "modules/a/state/index.ts", false],

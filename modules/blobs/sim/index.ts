@@ -1,7 +1,7 @@
 /** The part of blobs in the simulator: a sender, the validators' holders, readers, a model, scenarios and planted bugs. */
 
 import type { ModuleSim } from "../../../simulator/module_sim.ts";
-import { namesModule } from "../../oracles/sim/reporters.ts";
+import { namesModule } from "../../../simulator/modules/named.ts";
 import { blobs } from "../api.ts";
 import { model } from "./model.ts";
 import { MUTANTS } from "./mutants.ts";

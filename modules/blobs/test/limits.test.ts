@@ -8,7 +8,7 @@ import { mountRoutes } from "../../../node/rpc/http/serve.ts";
 import { activeOf, idOf, MarginWorld } from "../../margin/sim/world.ts";
 import { ANYBODY, namespaces } from "../../namespaces/api.ts";
 import { state as namespacesState } from "../../namespaces/state/index.ts";
-import { slotsOf } from "../../oracles/sim/slots.ts";
+import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { revision } from "../../revision/api.ts";
 import { state as revisionState } from "../../revision/state/index.ts";
 import { blobs } from "../api.ts";

@@ -4,7 +4,7 @@ import type { Client, ClientExtension } from "../../../client/modules/client.ts"
 import { inputError, orThrow } from "../../../client/modules/errors.ts";
 import type { ModuleClient, OperationOptions, ReadOptions, Receipt } from "../../../client/modules/interface.ts";
 import type { AccountId } from "../../../types/ids.ts";
-import { parseAmount } from "../../settlement/client/amounts.ts";
+import { parseAmount } from "../../../client/modules/amounts.ts";
 import type { Governed } from "../../venue/client/govern.ts";
 import { bridges as api, type BridgeRecord } from "../api.ts";
 import { remoteAccountOf } from "../crypto/packets.ts";

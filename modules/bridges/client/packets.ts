@@ -16,7 +16,7 @@ import type { AccountId } from "../../../types/ids.ts";
 import type { Operation } from "../../../types/transactions/transaction.ts";
 import { LendingContext } from "../../lending/client/context.ts";
 import { openingOf } from "../../margin/client/accounts.ts";
-import { type AmountInput, parseAmount } from "../../settlement/client/amounts.ts";
+import { type AmountInput, parseAmount } from "../../../client/modules/amounts.ts";
 import { remoteAccountOf } from "../crypto/packets.ts";
 import { encodeCallOperations } from "../wire/packet.ts";
 import * as terms from "../wire/terms.ts";

@@ -8,9 +8,9 @@ import { readSigner, type SignerChoice } from "../../../node/cli/testnet_account
 import { durationOf, formatDuration } from "../../../node/command/duration.ts";
 import { integerOf } from "../../../node/command/options.ts";
 import { formatTable, type JsonChoice } from "../../../node/command/result.ts";
-import { report } from "../../margin/commands/options.ts";
-import { reportGoverned } from "../../margin/commands/venue.ts";
-import { print } from "../../markets/commands/options.ts";
+import { printReceipt } from "../../../node/cli/sending.ts";
+import { reportGoverned } from "../../venue/commands/governed.ts";
+import { print } from "../../../node/cli/trading.ts";
 import { explained, type PeerChoice, peerOf, withKey, withPeer } from "./options.ts";
 
 type Options = PeerChoice & SignerChoice & JsonChoice;
@@ -46,7 +46,7 @@ export function addReading(parent: Command): void {
     .argument("<claim>", "its number")
     .action(async (name: string, text: string, options: Options) => {
       const claim = integerOf(text, { name: "the claim", min: 0, max: Number.MAX_SAFE_INTEGER, fallback: 0 });
-      report(options, await explained((await signerOf(options)).claim(name, claim)), `paid claim ${claim}`, { claim });
+      printReceipt(await explained((await signerOf(options)).claim(name, claim)), `paid claim ${claim}`, options, { claim });
     });
 }
 

@@ -9,7 +9,7 @@ import { durationOf } from "../../../node/command/duration.ts";
 import { CommandFailure, EXIT_CODES, usageFailure } from "../../../node/command/failure.ts";
 import { type JsonChoice, printResult } from "../../../node/command/result.ts";
 import { peerUrlsOf } from "../../../node/command/testnet_registry.ts";
-import { withSigner } from "../../markets/commands/options.ts";
+import { withSigner } from "../../../node/cli/trading.ts";
 import { VALID_MS_MAX } from "../wire/terms.ts";
 
 export interface PeerChoice extends TrustChoice {

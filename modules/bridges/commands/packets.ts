@@ -10,7 +10,7 @@ import { usageFailure } from "../../../node/command/failure.ts";
 import { integerOf } from "../../../node/command/options.ts";
 import { declarationFromJson } from "../../../types/modules/declaration_json.ts";
 import { modulesRoute } from "../../../types/rpc/module_routes.ts";
-import { parseAmount } from "../../settlement/client/amounts.ts";
+import { parseAmount } from "../../../client/modules/amounts.ts";
 import { bridgeOf, explained, type PacketChoice, reportPacket, timesOf, withKey, withPacketOptions } from "./options.ts";
 
 interface CallChoice extends Omit<PacketChoice, "bridge"> {

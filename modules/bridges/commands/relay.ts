@@ -12,7 +12,7 @@ import { HELP_GROUPS } from "../../../node/command/help_groups.ts";
 import type { JsonChoice } from "../../../node/command/result.ts";
 import { disableDebuggerSignal } from "../../../node/command/signals.ts";
 import { defaultNodeUrl, peerUrlsOf } from "../../../node/command/testnet_registry.ts";
-import { withSigner } from "../../markets/commands/options.ts";
+import { withSigner } from "../../../node/cli/trading.ts";
 
 interface Options extends JsonChoice {
   readonly node?: readonly string[];

@@ -6,7 +6,7 @@ import type { Actor } from "../../../simulator/workload/genesis.ts";
 import { operation } from "../../../simulator/workload/traffic.ts";
 import { toHex } from "../../../types/bytes.ts";
 import type { AccountId } from "../../../types/ids.ts";
-import { slotsOf } from "../../oracles/sim/slots.ts";
+import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { bridges } from "../api.ts";
 import { remoteAccountOf } from "../crypto/packets.ts";
 import { encodeCallOperations } from "../wire/packet.ts";

@@ -4,7 +4,7 @@
 import type { BlockHeader } from "../../../types/blocks/block_header.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import type { Operation } from "../../../types/transactions/transaction.ts";
-import { slotsOf } from "../../oracles/sim/slots.ts";
+import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { bridges } from "../api.ts";
 import { type Evidence, evidenceCodec } from "../wire/evidence.ts";
 import { BRIDGE } from "./cast.ts";

@@ -9,7 +9,7 @@ import type { Operation } from "../../../types/transactions/transaction.ts";
 import { lending } from "../../lending/api.ts";
 import { margin } from "../../margin/api.ts";
 import { UNIT } from "../../margin/sim/traffic.ts";
-import { slotsOf } from "../../oracles/sim/slots.ts";
+import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { bridges } from "../api.ts";
 import { BRIDGE, OWN_ASSET, VOUCHER } from "./cast.ts";
 import { activeIn } from "./chain_view.ts";

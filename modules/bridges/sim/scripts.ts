@@ -2,7 +2,7 @@
 
 import { rowsOf, type Script, type ScriptContext, send, waitFor } from "../../../simulator/combined/script.ts";
 import { announcementOf } from "../../../types/venue/announcement.ts";
-import { slotsOf } from "../../oracles/sim/slots.ts";
+import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { guardianOf } from "../../venue/sim/people.ts";
 import { asVenue } from "../../venue/sim/scripts.ts";
 import { bridges } from "../api.ts";

@@ -7,7 +7,7 @@ import { operation } from "../../../simulator/workload/traffic.ts";
 import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";
 import type { MarketsReader } from "../../../types/markets/markets.ts";
 import { lending } from "../../lending/api.ts";
-import { slotsOf } from "../../oracles/sim/slots.ts";
+import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { peopleOf } from "../../venue/sim/index.ts";
 import { bridges } from "../api.ts";
 import { remoteAccountOf } from "../crypto/packets.ts";

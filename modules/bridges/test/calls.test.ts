@@ -11,7 +11,7 @@ import { defineModule } from "../../../types/modules/declaration.ts";
 import { state as feesState } from "../../fees/state/index.ts";
 import { eventsOf, op as lendingOp, supply, withdraw } from "../../lending/sim/world.ts";
 import { DOLLAR, ETH, order } from "../../margin/sim/world.ts";
-import { slotsOf } from "../../oracles/sim/slots.ts";
+import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { state as revisionState } from "../../revision/state/index.ts";
 import { state as shardsState } from "../../shards/state/index.ts";
 import { state as statementsState } from "../../statements/state/index.ts";

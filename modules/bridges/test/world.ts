@@ -15,7 +15,7 @@ import { ballotSigningBytes } from "../../../types/votes/signing.ts";
 import { Signers } from "../../../types/votes/validator_set.ts";
 import { LendingWorld } from "../../lending/sim/world.ts";
 import { activeOf, COIN, idOf, TRADERS, USD } from "../../margin/sim/world.ts";
-import { postedOf } from "../../settlement/sim/follower.ts";
+import { postedOf } from "../../../simulator/modules/posted.ts";
 import { bridges, NO_THAW } from "../api.ts";
 import { nextHeadOf } from "../crypto/packets.ts";
 import { collectRelayProofs, proofsBytesMaxOf } from "../crypto/relay_proofs.ts";

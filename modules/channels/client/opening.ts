@@ -7,7 +7,7 @@ import type { ReadOptions } from "../../../client/modules/interface.ts";
 import { idOf } from "../../../client/modules/session.ts";
 import { toHex } from "../../../types/bytes.ts";
 import type { AccountId } from "../../../types/ids.ts";
-import type { AmountInput } from "../../settlement/client/amounts.ts";
+import type { AmountInput } from "../../../client/modules/amounts.ts";
 import { channels as api, PAGE_CHANNELS_MAX } from "../api.ts";
 import { READ } from "./adapters.ts";
 import { channelError, providerError } from "./errors.ts";

@@ -3,7 +3,7 @@
 import type { Client } from "../../../client/modules/client.ts";
 import { inputError, show } from "../../../client/modules/errors.ts";
 import type { AccountId } from "../../../types/ids.ts";
-import { type AmountInput, type AmountView, amountViewOf, parseAmount } from "../../settlement/client/amounts.ts";
+import { type AmountInput, type AmountView, amountViewOf, parseAmount } from "../../../client/modules/amounts.ts";
 import { channels as api, type ChannelRecord } from "../api.ts";
 import type { ChannelAmounts } from "../crypto/channel_state.ts";
 

@@ -11,7 +11,7 @@ import { durationOf, formatDuration } from "../../../node/command/duration.ts";
 import { usageFailure } from "../../../node/command/failure.ts";
 import { integerOf } from "../../../node/command/options.ts";
 import { formatTable, printResult } from "../../../node/command/result.ts";
-import { parseAmount } from "../../settlement/client/amounts.ts";
+import { parseAmount } from "../../../client/modules/amounts.ts";
 import { PERIOD_MS_MAX } from "../api.ts";
 import { chainOf } from "../client/adapters.ts";
 import { recordsOf } from "../client/records.ts";

@@ -5,7 +5,7 @@ import { checkKeys, inputError, orThrow } from "../../../client/modules/errors.t
 import { idOf } from "../../../client/modules/session.ts";
 import { createEd25519Signer, ed25519PublicKeyOf, verifyEd25519 } from "../../../crypto/ed25519_sodium.ts";
 import { useNativeBytes } from "../../../node/machine/native_bytes.ts";
-import type { AmountInput } from "../../settlement/client/amounts.ts";
+import type { AmountInput } from "../../../client/modules/amounts.ts";
 import { channels } from "../api.ts";
 import { chainOf, READ, systemClock } from "../client/adapters.ts";
 import { towerUrlsOf } from "../client/opening.ts";

@@ -2,7 +2,7 @@
 
 import type { Ledger } from "../../../ledger/ledger.ts";
 import type { Follower } from "../../../simulator/workload/module_model.ts";
-import { postedOf } from "../../settlement/sim/follower.ts";
+import { postedOf } from "../../../simulator/modules/posted.ts";
 import type { ChannelRecord } from "../api.ts";
 import { channels } from "../api.ts";
 

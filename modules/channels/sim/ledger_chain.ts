@@ -2,7 +2,7 @@
 
 import { openAccount, registerAsset, transfer } from "../../../client/operations.ts";
 import { type ChainRoutines, type ModuleChain, openModuleChain } from "../../../ledger/modules/test_chain.ts";
-import { slotsOf } from "../../oracles/sim/slots.ts";
+import { slotsOf } from "../../../simulator/modules/slots.ts";
 import type { ChannelRecord } from "../api.ts";
 import { channels } from "../api.ts";
 import type { ChannelChain, ChannelMove } from "../client/ports.ts";

@@ -9,8 +9,8 @@ import type { Outcome } from "../../../simulator/workload/simulated_client.ts";
 import { compose } from "../../../simulator/workload/traffic.ts";
 import { toHex } from "../../../types/bytes.ts";
 import type { Operation } from "../../../types/transactions/transaction.ts";
-import { namesModule } from "../../oracles/sim/reporters.ts";
-import { slotsOf } from "../../oracles/sim/slots.ts";
+import { namesModule } from "../../../simulator/modules/named.ts";
+import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { channels } from "../api.ts";
 import { encodeNet, type StateContent, stateHashOf, stateSigningBytes, ZEROS } from "../crypto/channel_state.ts";
 

@@ -3,7 +3,7 @@
 import { setImmediate as turn } from "node:timers/promises";
 import { NATIVE_ROUTINES } from "../../../test/support/native_routines.ts";
 import { fromHex, toHex } from "../../../types/bytes.ts";
-import { postedOf } from "../../settlement/sim/follower.ts";
+import { postedOf } from "../../../simulator/modules/posted.ts";
 import { ClientSide } from "../client/client_side.ts";
 import { createProvider } from "../client/provider.ts";
 import { recordsOf } from "../client/records.ts";

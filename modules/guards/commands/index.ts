@@ -10,7 +10,7 @@ import { HELP_GROUPS } from "../../../node/command/help_groups.ts";
 import { integerOf } from "../../../node/command/options.ts";
 import type { JsonChoice } from "../../../node/command/result.ts";
 import { requireRange } from "../../../node/config/plan_values.ts";
-import { print, withSigner } from "../../markets/commands/options.ts";
+import { print, withSigner } from "../../../node/cli/trading.ts";
 import { DEFAULT_GUARD_PARAMETERS, MEASURE_SECONDS_MAX } from "../wire/limits.ts";
 import { addSurveil, SURVEIL_EXAMPLES } from "./surveil.ts";
 import { describeOverview, describeProtection, describeStatus, timeText } from "./text.ts";

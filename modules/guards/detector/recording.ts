@@ -3,8 +3,8 @@
  *  is 100 ms. */
 
 import { InputError } from "../../../types/assets/units.ts";
-import { decimalMarkOf, isNumber, numberOf } from "../../oracles/prices/cells.ts";
-import { parseCsv } from "../../oracles/prices/csv.ts";
+import { decimalMarkOf, isNumber, numberOf } from "../../../types/csv/cells.ts";
+import { parseCsv } from "../../../types/csv/csv.ts";
 import type { FlowMessage } from "./flow.ts";
 import { type Random, seededRandom } from "./random.ts";
 import { BLOCK_MS } from "./synthetic_cases.ts";

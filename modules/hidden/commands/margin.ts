@@ -12,7 +12,7 @@ import { messageOf, usageFailure } from "../../../node/command/failure.ts";
 import { disableDebuggerSignal } from "../../../node/command/signals.ts";
 import { readTextFile } from "../../../node/config/text_file.ts";
 import { report } from "../../margin/commands/options.ts";
-import { print } from "../../markets/commands/options.ts";
+import { print } from "../../../node/cli/trading.ts";
 import { addSigned, explained, limitsOf, type Options, POOL, RATE, walletOf } from "./options.ts";
 import { describeEvent, describePositions } from "./text.ts";
 

@@ -6,7 +6,7 @@ import { clientOf, printable, sent, type TrustChoice, withTrustOptions } from ".
 import { readSigner, type SignerChoice } from "../../../node/cli/testnet_account.ts";
 import { usageFailure } from "../../../node/command/failure.ts";
 import type { JsonChoice } from "../../../node/command/result.ts";
-import { withSigner } from "../../markets/commands/options.ts";
+import { withSigner } from "../../../node/cli/trading.ts";
 import { hidden as api } from "../api.ts";
 
 export interface Options extends SignerChoice, TrustChoice, JsonChoice {

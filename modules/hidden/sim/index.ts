@@ -3,7 +3,7 @@
 import type { ModuleSim } from "../../../simulator/module_sim.ts";
 import type { MutationCase } from "../../../simulator/mutants/protocol.ts";
 import type { Scenario } from "../../../simulator/scenario/manifest.ts";
-import { namesModule } from "../../oracles/sim/reporters.ts";
+import { namesModule } from "../../../simulator/modules/named.ts";
 import { hidden } from "../api.ts";
 import { compareHidden } from "./comparison.ts";
 import { HiddenFollower } from "./follower.ts";

@@ -15,7 +15,7 @@ import { urlOf } from "../../../types/rpc/route.ts";
 import { t } from "../../../types/schema/index.ts";
 import type { Operation } from "../../../types/transactions/transaction.ts";
 import { FIRST_MARK, UNIT } from "../../margin/sim/traffic.ts";
-import { namesModule } from "../../oracles/sim/reporters.ts";
+import { namesModule } from "../../../simulator/modules/named.ts";
 import { hidden } from "../api.ts";
 import { formatPoolList, type ListedPool } from "../wire/pool_list.ts";
 import { Crowd, OWNERS, slotsOfAction } from "./actions.ts";

@@ -5,7 +5,7 @@ import { orFail } from "../../../node/cli/client.ts";
 import type { ModuleCommands } from "../../../node/cli/commands.ts";
 import { nodeOption } from "../../../node/cli/node_option.ts";
 import { integerOf } from "../../../node/command/options.ts";
-import { print } from "../../markets/commands/options.ts";
+import { print } from "../../../node/cli/trading.ts";
 import { DEFAULT_CONTRACT_FEES, LISTED_ACCOUNTS_MAX } from "../wire/contracts.ts";
 import { addMoney, addPositions, addSettings, addStatus } from "./account.ts";
 import { addLiquidation } from "./liquidation.ts";

@@ -7,7 +7,7 @@ import { nodeOption } from "../../../node/cli/node_option.ts";
 import { readSigner, resolveAccount, type SignerChoice } from "../../../node/cli/testnet_account.ts";
 import { integerOf } from "../../../node/command/options.ts";
 import type { JsonChoice } from "../../../node/command/result.ts";
-import { print, withSigner } from "../../markets/commands/options.ts";
+import { print, withSigner } from "../../../node/cli/trading.ts";
 import { MARGIN_SUBACCOUNT } from "../client/terms.ts";
 
 export interface Options extends SignerChoice, TrustChoice, JsonChoice {

@@ -5,12 +5,12 @@ import { orFail, sent } from "../../../node/cli/client.ts";
 import { durationOf, formatDuration } from "../../../node/command/duration.ts";
 import { usageFailure } from "../../../node/command/failure.ts";
 import { formatTable } from "../../../node/command/result.ts";
-import { print } from "../../markets/commands/options.ts";
+import { print } from "../../../node/cli/trading.ts";
 import type { WithdrawalsView } from "../client/profits.ts";
 import { PROFIT_WAIT_SECONDS } from "../wire/contracts.ts";
 import { ACCOUNT, accountToRead, addOwn, type Options, report, signerOf } from "./options.ts";
 import { describeProfitTerms, timeOf } from "./text.ts";
-import { reportGoverned } from "./venue.ts";
+import { reportGoverned } from "../../venue/commands/governed.ts";
 
 export function addWithdrawals(margin: Command): void {
   addOwn(margin, "withdrawals", "show what can be withdrawn now, and when profit follows")

@@ -8,7 +8,7 @@ import { choiceOf } from "../../../node/command/options.ts";
 import type { OrderMode } from "../../../types/markets/market_operation.ts";
 import type { Side } from "../../../types/markets/markets.ts";
 import { followIceberg, sliceTermsOf, VISIBLE } from "../../markets/commands/iceberg.ts";
-import { asUsage, numberOf, readCatalog } from "../../markets/commands/options.ts";
+import { asUsage, numberOf, readCatalog } from "../../../node/cli/trading.ts";
 import { describeOutcome } from "../../markets/commands/text.ts";
 import { addOwn, MARKET, type Options, own, report, signerOf } from "./options.ts";
 import { describeTrigger } from "./text.ts";

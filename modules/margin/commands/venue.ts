@@ -1,11 +1,11 @@
 /** `sealstone contract open`, `set`, `settle`, `lower-cap`, `fund` and `collect`: what the venue does with perpetuals (X29). */
 
+import { reportGoverned } from "../../venue/commands/governed.ts";
 import type { Command } from "commander";
 import type { ContractTerms } from "../../../client/index.ts";
 import { sent } from "../../../node/cli/client.ts";
 import { nodeOption } from "../../../node/cli/node_option.ts";
-import { withSigner } from "../../markets/commands/options.ts";
-import type { Governed } from "../../venue/client/govern.ts";
+import { withSigner } from "../../../node/cli/trading.ts";
 import { MARKET, type Options, report, signerOf } from "./options.ts";
 
 type OpenOptions = Options & ContractTerms & { readonly tick: string; readonly lot: string; readonly asset?: string };
@@ -68,17 +68,4 @@ export function addVenue(program: Command): (name: string, about: string) => Com
       report(options, await sent((await signerOf(options)).collectFees({ asset, prove: false })), "paid the fees to the venue");
     });
   return add;
-}
-
-export function reportGoverned(
-  options: Options,
-  { receipt, announcement }: Governed,
-  [done, planned]: readonly [string, string],
-  what: string,
-): void {
-  const text =
-    announcement === undefined
-      ? `${done} ${what}`
-      : `announced ${planned} ${what} as number ${announcement.announcement}; see: sealstone venue show`;
-  report(options, receipt, text, { announcement });
 }

@@ -25,7 +25,7 @@ import { state as buildersState } from "../../builders/state/index.ts";
 import { MARKET_LIMITS, type MarketLimits } from "../../markets/limits.ts";
 import { marketsWithLimits } from "../../markets/state/index.ts";
 import { oracles } from "../../oracles/api.ts";
-import { slotsOf } from "../../oracles/sim/slots.ts";
+import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { state as oraclesState } from "../../oracles/state/index.ts";
 import { encodePrices, encodeReporters, type FeedPrice } from "../../oracles/wire/feeds.ts";
 import { state as revisionState } from "../../revision/state/index.ts";

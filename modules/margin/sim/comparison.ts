@@ -11,7 +11,7 @@ import { ALL_MARKETS } from "../../../types/markets/markets.ts";
 import type { Values } from "../../../types/modules/declaration.ts";
 import { LATEST_REVISION } from "../../../types/revisions.ts";
 import { MARKET_LIMITS } from "../../markets/limits.ts";
-import { slotsOf } from "../../oracles/sim/slots.ts";
+import { slotsOf } from "../../../simulator/modules/slots.ts";
 import type { FeedPrice } from "../../oracles/wire/feeds.ts";
 import { margin } from "../api.ts";
 import { MARGIN_LIMITS, type MarginLimits } from "../limits.ts";

@@ -5,7 +5,7 @@ import { InputError } from "../../../types/assets/units.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";
 import type { Operation } from "../../../types/transactions/transaction.ts";
-import { slotsOf } from "../../oracles/sim/slots.ts";
+import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { margin } from "../api.ts";
 import { type ChainSetting, personOf, type Sending } from "./chain.ts";
 import type { ContractRows } from "./invariants.ts";

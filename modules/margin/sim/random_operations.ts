@@ -6,7 +6,7 @@ import type { AccountId } from "../../../types/ids.ts";
 import { encodeMarketOperation, type MarketOperation } from "../../../types/markets/market_operation.ts";
 import { ALL_MARKETS } from "../../../types/markets/markets.ts";
 import { OPERATION_FLAG_LINKED, type Operation } from "../../../types/transactions/transaction.ts";
-import { slotsOf } from "../../oracles/sim/slots.ts";
+import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { margin } from "../api.ts";
 import { PROFIT_TERMS } from "../wire/contracts.ts";
 import { GUARDIAN, personOf, type Sending, VENUE } from "./chain.ts";

@@ -8,7 +8,7 @@ import { announcementOf } from "../../../types/venue/announcement.ts";
 import { oracles } from "../../oracles/api.ts";
 import { reportersOf } from "../../oracles/sim/reporters.ts";
 import { SCRIPTED_FEED } from "../../oracles/sim/scripts.ts";
-import { slotsOf } from "../../oracles/sim/slots.ts";
+import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { encodePrices } from "../../oracles/wire/feeds.ts";
 import { venue } from "../../venue/api.ts";
 import { guardianOf } from "../../venue/sim/people.ts";

@@ -4,7 +4,7 @@ import { existsSync, readFileSync } from "node:fs";
 import t from "tap";
 import { readVectors, vectorPath } from "../../../test/support/vectors.ts";
 import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";
-import { slotsOf } from "../../oracles/sim/slots.ts";
+import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { margin } from "../api.ts";
 import { Chain, personOf } from "../sim/chain.ts";
 import { marginOf } from "../sim/tables.ts";

@@ -21,7 +21,7 @@ import {
   withRaw,
   withSigner,
   withSubaccount,
-} from "./options.ts";
+} from "../../../node/cli/trading.ts";
 import * as raw from "./raw_text.ts";
 import { findSubaccount, found, servedBy } from "./sending.ts";
 import * as text from "./text.ts";

@@ -17,7 +17,7 @@ import { exitCodeOfStatus, poll } from "../../../node/cli/outcome.ts";
 import { readSigner } from "../../../node/cli/testnet_account.ts";
 import { usageFailure } from "../../../node/command/failure.ts";
 import type { SubaccountId } from "../../../types/markets/markets.ts";
-import { catalogToShow, print, subaccountOf, type Trading } from "./options.ts";
+import { catalogToShow, print, subaccountOf, type Trading } from "../../../node/cli/trading.ts";
 import * as raw from "./raw_text.ts";
 import { describeOutcome } from "./text.ts";
 

@@ -25,7 +25,7 @@ import type { OrderMode } from "../../../types/markets/market_operation.ts";
 import { ALL_MARKETS, type Side } from "../../../types/markets/markets.ts";
 import { PRICE_MAX } from "../limits.ts";
 import { followIceberg, sliceTermsOf, VISIBLE } from "./iceberg.ts";
-import { asUsage, marketNumberOf, numberOf, print, readCatalog, subaccountOf, type Trading, withRaw, withSubaccount } from "./options.ts";
+import { asUsage, marketNumberOf, numberOf, print, readCatalog, subaccountOf, type Trading, withRaw, withSubaccount } from "../../../node/cli/trading.ts";
 import { findSubaccount, send, servedBy } from "./sending.ts";
 import { describeOutcome, describePreview } from "./text.ts";
 

@@ -10,7 +10,7 @@ import { usageFailure } from "../../../node/command/failure.ts";
 import { choiceOf, integerOf } from "../../../node/command/options.ts";
 import type { MarketState } from "../../../types/markets/markets.ts";
 import { venue as venueApi } from "../../../types/venue/venue.ts";
-import { print, type Trading, withSigner } from "./options.ts";
+import { print, type Trading, withSigner } from "../../../node/cli/trading.ts";
 import { describeMarkets, STATE_WORDS } from "./text.ts";
 
 interface AuctionOptions extends Trading {

@@ -1,7 +1,7 @@
 /** The part of namespaces in the simulator: writers, a model, invariants, scenarios and planted bugs. */
 
 import type { ModuleSim } from "../../../simulator/module_sim.ts";
-import { namesModule } from "../../oracles/sim/reporters.ts";
+import { namesModule } from "../../../simulator/modules/named.ts";
 import { namespaces } from "../api.ts";
 import { createFollower } from "./follower.ts";
 import { model } from "./model.ts";

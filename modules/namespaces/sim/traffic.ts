@@ -7,8 +7,8 @@ import type { ModuleTraffic, TrafficContext } from "../../../simulator/workload/
 import { sealOperations } from "../../../simulator/workload/sealed_traffic.ts";
 import type { Outcome } from "../../../simulator/workload/simulated_client.ts";
 import { compose } from "../../../simulator/workload/traffic.ts";
-import { namesModule } from "../../oracles/sim/reporters.ts";
-import { slotsOf } from "../../oracles/sim/slots.ts";
+import { namesModule } from "../../../simulator/modules/named.ts";
+import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { ANYBODY, namespaces } from "../api.ts";
 import { encodeParts } from "../wire/parts.ts";
 import { BundleTally } from "./bundle_tally.ts";

@@ -9,7 +9,7 @@ import { declarationFromJson, declarationToJson } from "../../../types/modules/d
 import { encodePayload } from "../../../types/modules/layout.ts";
 import { encodeLongOperation } from "../../../types/modules/long_operation.ts";
 import { t as schema } from "../../../types/schema/index.ts";
-import { slotsOf } from "../../oracles/sim/slots.ts";
+import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { state as revisionState } from "../../revision/state/index.ts";
 import { ANYBODY, namespaces } from "../api.ts";
 import { model, modelParts } from "../sim/model.ts";

@@ -9,8 +9,8 @@ import { choiceOf } from "../../../node/command/options.ts";
 import { EXPIRY_RULE } from "../../../types/markets/series_symbols.ts";
 import { ACCOUNT, addOwn, type Options, own, report, subaccountIn } from "../../margin/commands/options.ts";
 import { type OrderOptions, reportOrder, termsOf, withOrderOptions } from "../../margin/commands/trading.ts";
-import { reportGoverned } from "../../margin/commands/venue.ts";
-import { numberOf, print, withSigner } from "../../markets/commands/options.ts";
+import { reportGoverned } from "../../venue/commands/governed.ts";
+import { numberOf, print, withSigner } from "../../../node/cli/trading.ts";
 import { ownerToRead, readerOf, SERIES, signerOf, UNDERLYING } from "./client.ts";
 import { describeChains, describeExpiries, describePortfolio, describeSeries, seriesIn } from "./text.ts";
 

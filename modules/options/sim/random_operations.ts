@@ -10,7 +10,7 @@ import { GUARDIAN, type Sending, VENUE } from "../../margin/sim/chain.ts";
 import * as amounts from "../../margin/sim/model/amounts.ts";
 import { largestUpTo } from "../../margin/sim/model/orders.ts";
 import type { Account, Contract } from "../../margin/sim/model/store.ts";
-import { slotsOf } from "../../oracles/sim/slots.ts";
+import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { options } from "../api.ts";
 import { encodeStrikes, encodeWords } from "../wire/series.ts";
 import { type Model, termsOf, type Vault } from "./model/store.ts";

@@ -15,8 +15,9 @@ import { encodeMarketOperation } from "../../../types/markets/market_operation.t
 import type { Operation } from "../../../types/transactions/transaction.ts";
 import { margin } from "../../margin/api.ts";
 import { FIRST_MARK, MARKET_NUMBERS, opening, UNIT } from "../../margin/sim/traffic.ts";
-import { namesModule, sendingReportersOf } from "../../oracles/sim/reporters.ts";
-import { slotsOf } from "../../oracles/sim/slots.ts";
+import { namesModule } from "../../../simulator/modules/named.ts";
+import { sendingReportersOf } from "../../oracles/sim/reporters.ts";
+import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { peopleOf } from "../../venue/sim/index.ts";
 import { options } from "../api.ts";
 import { price } from "../wire/black.ts";

@@ -11,7 +11,7 @@ import { modulesRoute } from "../../../types/rpc/module_routes.ts";
 import { options as series } from "../../options/client/index.ts";
 import { oracles as api } from "../api.ts";
 import { type OraclesClient, oracles } from "../client/index.ts";
-import { pause } from "../node/reporter/source.ts";
+import { pause } from "../../../node/command/pause.ts";
 import { REPORT_AGE_MS_MAX } from "../wire/feeds.ts";
 import type { Reporting } from "./reporting.ts";
 

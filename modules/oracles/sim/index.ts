@@ -5,7 +5,8 @@ import { createStream } from "../../../simulator/trace/streams.ts";
 import type { FeedPrice } from "../wire/feeds.ts";
 import { createFollower } from "./follower.ts";
 import { MUTANTS } from "./mutants.ts";
-import { namesModule, parametersOf, reportersOf, startReporters } from "./reporters.ts";
+import { namesModule } from "../../../simulator/modules/named.ts";
+import { parametersOf, reportersOf, startReporters } from "./reporters.ts";
 import { scripts } from "./scripts.ts";
 
 export const sim: ModuleSim = {

@@ -1,7 +1,6 @@
 /** The reporters of a simulated chain, also on real processes. Four are honest. The fifth reports half or twice the price. */
 
-import { choicesOf, type WorkloadKeys } from "../../../simulator/modules/declared.ts";
-import type { Scenario } from "../../../simulator/scenario/manifest.ts";
+import type { WorkloadKeys } from "../../../simulator/modules/declared.ts";
 import { createStream } from "../../../simulator/trace/streams.ts";
 import { type Actor, actorOf } from "../../../simulator/workload/genesis.ts";
 import type { ModuleTraffic, TrafficContext } from "../../../simulator/workload/module_traffic.ts";
@@ -9,7 +8,7 @@ import { compose, type Traffic } from "../../../simulator/workload/traffic.ts";
 import { Height } from "../../../types/ids.ts";
 import { oracles } from "../api.ts";
 import { encodePrices, encodeReporters, type FeedPrice } from "../wire/feeds.ts";
-import { slotsOf } from "./slots.ts";
+import { slotsOf } from "../../../simulator/modules/slots.ts";
 
 /** Feeds 1 and 2. */
 export const SIMULATED_FEEDS = "BTC/USD:2,ETH/USD:2";
@@ -21,8 +20,6 @@ const SECOND_US = 1_000_000;
 /** A reporter skips its turn while so many of its reports have no outcome. */
 const OPEN_MAX = 4;
 const LATE = Height.of(10_000_000);
-
-export const namesModule = ({ modules }: Scenario, name: string): boolean => choicesOf(modules).some((choice) => choice.name === name);
 
 export function reportersOf({ scenario, ed25519 }: WorkloadKeys): readonly Actor[] {
   const stream = createStream(scenario.seed, "reporters' keys");

@@ -12,7 +12,7 @@ import { oracles } from "../api.ts";
 import { readPriceFile } from "../node/price_file.ts";
 import { createPriceBoard } from "../node/reporter/price_board.ts";
 import { model } from "../sim/model.ts";
-import { slotsOf } from "../sim/slots.ts";
+import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { encodePrices, encodeReporters, FEEDS_MAX, PRICE_LIMIT, splitPrices } from "../wire/feeds.ts";
 import { openFeedChain, reporterId, reporterIds } from "./feed_chain.ts";
 

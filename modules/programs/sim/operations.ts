@@ -2,7 +2,7 @@
 
 import type { ValuesOf } from "../../../ledger/modules/interface.ts";
 import type { Operation } from "../../../types/transactions/transaction.ts";
-import { slotsOf } from "../../oracles/sim/slots.ts";
+import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { programs } from "../api.ts";
 import { codeHashOf, programIdOf } from "../crypto/program_ids.ts";
 import { PIECE_BYTES_MAX } from "../wire/limits.ts";

@@ -9,7 +9,7 @@ import { operationToSsz, operationType } from "../../../types/transactions/trans
 import { margin } from "../../margin/api.ts";
 import { contractOf } from "../../margin/sim/scripts.ts";
 import { opening, UNIT } from "../../margin/sim/traffic.ts";
-import { namesModule } from "../../oracles/sim/reporters.ts";
+import { namesModule } from "../../../simulator/modules/named.ts";
 import { evict } from "../../rent/sim/slots.ts";
 import { programs } from "../api.ts";
 import { codeHashOf, programIdOf } from "../crypto/program_ids.ts";

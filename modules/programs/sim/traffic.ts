@@ -10,7 +10,7 @@ import type { Outcome } from "../../../simulator/workload/simulated_client.ts";
 import { compose } from "../../../simulator/workload/traffic.ts";
 import { concatBytes } from "../../../types/bytes.ts";
 import { OPERATION_FLAG_LINKED, type Operation } from "../../../types/transactions/transaction.ts";
-import { namesModule } from "../../oracles/sim/reporters.ts";
+import { namesModule } from "../../../simulator/modules/named.ts";
 import { encodeDeployers, programs } from "../api.ts";
 import { programIdOf } from "../crypto/program_ids.ts";
 import { exampleCode } from "../examples/index.ts";

@@ -7,7 +7,7 @@ import { ALL_MARKETS } from "../../../types/markets/markets.ts";
 import { encodePayload } from "../../../types/modules/layout.ts";
 import { operationToSsz, operationType } from "../../../types/transactions/transaction.ts";
 import { COIN, DOLLAR, idOf, order, SPOT, USD } from "../../margin/test/margin_world.ts";
-import { slotsOf } from "../../oracles/sim/slots.ts";
+import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { revision } from "../../revision/api.ts";
 import { state as revisionState } from "../../revision/state/index.ts";
 import { settlement } from "../../settlement/api.ts";

@@ -15,7 +15,7 @@ import { state as guardsState } from "../../guards/state/index.ts";
 import { DEFAULT_GUARD_PARAMETERS } from "../../guards/wire/limits.ts";
 import { margin } from "../../margin/api.ts";
 import { activeOf, BTC, COIN, DOLLAR, idOf, order, SPOT, USD } from "../../margin/test/margin_world.ts";
-import { slotsOf } from "../../oracles/sim/slots.ts";
+import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { rent } from "../../rent/api.ts";
 import { state as rentState } from "../../rent/state/index.ts";
 import { shards } from "../../shards/api.ts";

@@ -6,7 +6,7 @@ import { choicesOf } from "../../../simulator/modules/declared.ts";
 import type { Scenario } from "../../../simulator/scenario/manifest.ts";
 import { FEE_ASSET } from "../../../simulator/workload/genesis.ts";
 import { DAY_MS_MIN } from "../../../types/rent/leaf.ts";
-import { slotsOf } from "../../oracles/sim/slots.ts";
+import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { rent } from "../api.ts";
 import { state } from "../state/index.ts";
 import { RentModel } from "./model.ts";

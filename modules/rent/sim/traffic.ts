@@ -15,7 +15,7 @@ import { concatBytes, toHex } from "../../../types/bytes.ts";
 import { type AccountId, Height } from "../../../types/ids.ts";
 import { LEAF, type ProvenLeaf, SEGMENT_DEPTH, SEGMENT_LEAVES_MAX } from "../../../types/rent/leaf.ts";
 import type { Operation } from "../../../types/transactions/transaction.ts";
-import { namesModule } from "../../oracles/sim/reporters.ts";
+import { namesModule } from "../../../simulator/modules/named.ts";
 import { evict, leavesOf, revive } from "./slots.ts";
 import { createTurnover } from "./turnover.ts";
 

@@ -12,7 +12,7 @@ import { assert } from "../../../types/assert.ts";
 import { concatBytes, fromHex, toHex } from "../../../types/bytes.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import type { Values } from "../../../types/modules/declaration.ts";
-import { slotsOf } from "../../oracles/sim/slots.ts";
+import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { programs } from "../../programs/api.ts";
 import { exampleCode } from "../../programs/examples/index.ts";
 import { state as programsState } from "../../programs/state/index.ts";

@@ -8,7 +8,7 @@ import { CommandFailure, usageFailure } from "../../../node/command/failure.ts";
 import { integerOf } from "../../../node/command/options.ts";
 import type { JsonChoice } from "../../../node/command/result.ts";
 import { tryFromHex } from "../../../types/bytes.ts";
-import { withSigner } from "../../markets/commands/options.ts";
+import { withSigner } from "../../../node/cli/trading.ts";
 import { parseMethods } from "../../programs/wire/arguments.ts";
 import { type Rollup, type RollupArguments, rollup } from "../client/index.ts";
 import { CALL_FUEL_MAX, CALL_FUEL_MIN } from "../wire/terms.ts";

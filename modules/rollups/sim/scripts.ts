@@ -5,7 +5,7 @@ import { rowsOf, type Script, type ScriptContext, send, waitFor } from "../../..
 import { FEE_ASSET, FUNDS, SECOND_ASSET } from "../../../simulator/workload/genesis.ts";
 import { operation } from "../../../simulator/workload/traffic.ts";
 import { toHex } from "../../../types/bytes.ts";
-import { slotsOf } from "../../oracles/sim/slots.ts";
+import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { rollups } from "../api.ts";
 import { CALL_FUEL_MIN, FUEL_PER_SECOND_MIN } from "../wire/terms.ts";
 import { bankCode } from "./bank_program.ts";

@@ -4,7 +4,7 @@ import t from "tap";
 import { operation } from "../../../simulator/workload/traffic.ts";
 import { concatBytes, toHex } from "../../../types/bytes.ts";
 import { buildTransaction } from "../../../types/transactions/transaction.ts";
-import { slotsOf } from "../../oracles/sim/slots.ts";
+import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { rollups } from "../api.ts";
 import { CALL_PROOF_BYTES } from "../crypto/calls_root.ts";
 import { isInboxOf } from "../crypto/inbox_hash.ts";

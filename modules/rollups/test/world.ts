@@ -5,7 +5,7 @@ import { sha256 } from "../../../crypto/hashes.ts";
 import { openModuleChain } from "../../../ledger/modules/test_chain.ts";
 import { NATIVE_ROUTINES } from "../../../test/support/native_routines.ts";
 import { asciiBytes, concatBytes, toHex } from "../../../types/bytes.ts";
-import { slotsOf } from "../../oracles/sim/slots.ts";
+import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { programs } from "../../programs/api.ts";
 import { state as programsState } from "../../programs/state/index.ts";
 import { prepare } from "../../programs/vm/index.ts";

@@ -15,7 +15,7 @@ import { idOf } from "../../../client/modules/session.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import type { Values } from "../../../types/modules/declaration.ts";
 import { settlement as api } from "../api.ts";
-import { type AmountInput, type AmountView, amountViewOf, parseAmount } from "./amounts.ts";
+import { type AmountInput, type AmountView, amountViewOf, parseAmount } from "../../../client/modules/amounts.ts";
 
 export interface NewOffer {
   /** What you deliver. It is locked at once. */

@@ -6,7 +6,8 @@ import { formatDuration, parseDuration } from "../../../node/command/duration.ts
 import { usageFailure } from "../../../node/command/failure.ts";
 import { formatTable, type JsonChoice, printResult } from "../../../node/command/result.ts";
 import { settlement } from "../client/index.ts";
-import { printReceipt, type SendOptions, signingClientOf, timeText, withSigner } from "./sending.ts";
+import { printReceipt, type SendOptions, withSigner } from "../../../node/cli/sending.ts";
+import { signingClientOf, timeText } from "./sending.ts";
 
 export function addDividends(program: Command): void {
   withSigner(program.command("dividend"))

@@ -8,7 +8,8 @@ import { integerOf } from "../../../node/command/options.ts";
 import { formatTable, type JsonChoice, printResult } from "../../../node/command/result.ts";
 import { LISTED_MAX, OFFER_DAYS_MAX } from "../api.ts";
 import { settlement } from "../client/index.ts";
-import { printReceipt, type SendOptions, signingClientOf, timeText, withSigner } from "./sending.ts";
+import { printReceipt, type SendOptions, withSigner } from "../../../node/cli/sending.ts";
+import { signingClientOf, timeText } from "./sending.ts";
 
 const numberOf = (text: string | undefined, name: string): number =>
   integerOf(text, { name, min: 1, max: Number.MAX_SAFE_INTEGER, fallback: 1 });

@@ -1,5 +1,6 @@
 /** Checks a ledger after each block against the model, and the invariant of X116: the module's account has exactly what it owes. */
 
+import { postedOf } from "../../../simulator/modules/posted.ts";
 import type { Ledger } from "../../../ledger/ledger.ts";
 import type { ActiveModule, TableReader, ValuesOf } from "../../../ledger/modules/interface.ts";
 import type { Follower } from "../../../simulator/workload/module_model.ts";
@@ -19,11 +20,6 @@ export const eventsOf = (events: readonly ModuleEvent[] = []): readonly Settleme
     const layout = module === settlement.id ? LAYOUTS[event] : undefined;
     return layout === undefined ? [] : [{ name: layout.name, ...layout.decode(payload, 0) } as SettlementEvent];
   });
-
-export function postedOf(ledger: Ledger, account: AccountId, asset: number): bigint {
-  const record = ledger.query("account", { account, asset }).record;
-  return record === undefined ? 0n : record.creditsPosted - record.debitsPosted;
-}
 
 /** It learns of accounts from the events and the subaccounts. `known` are more of them. */
 export function createFollower(

@@ -2,7 +2,7 @@
 
 import type { ModuleSim } from "../../../simulator/module_sim.ts";
 import { FEE_ASSET } from "../../../simulator/workload/genesis.ts";
-import { namesModule } from "../../oracles/sim/reporters.ts";
+import { namesModule } from "../../../simulator/modules/named.ts";
 import { settlement } from "../api.ts";
 import { createFollower } from "./follower.ts";
 import { MUTANTS } from "./mutants.ts";

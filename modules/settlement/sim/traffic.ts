@@ -9,7 +9,7 @@ import type { ModuleTraffic, TrafficContext } from "../../../simulator/workload/
 import { compose } from "../../../simulator/workload/traffic.ts";
 import { Height } from "../../../types/ids.ts";
 import type { Operation } from "../../../types/transactions/transaction.ts";
-import { slotsOf } from "../../oracles/sim/slots.ts";
+import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { settlement } from "../api.ts";
 
 export const PARAMETERS = { offerDeposit: 50n, noticeSeconds: 1, allowsShortNotice: true };

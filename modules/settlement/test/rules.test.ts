@@ -13,14 +13,15 @@ import { DEFAULT_GUARD_PARAMETERS } from "../../guards/wire/limits.ts";
 import { withdraw as borrow, PARAMETERS as LENDING, post, release, supply } from "../../lending/sim/world.ts";
 import { state as lending } from "../../lending/state/index.ts";
 import * as margin from "../../margin/test/margin_world.ts";
-import { slotsOf } from "../../oracles/sim/slots.ts";
+import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { evict, leavesOf, revive } from "../../rent/sim/slots.ts";
 import { state as rent } from "../../rent/state/index.ts";
 import { state as revisionState } from "../../revision/state/index.ts";
 import { settlement } from "../api.ts";
 import { recordMsOf } from "../commands/dividends.ts";
 import { SETTLEMENT_LIMITS } from "../limits.ts";
-import { eventsOf, postedOf } from "../sim/follower.ts";
+import { postedOf } from "../../../simulator/modules/posted.ts";
+import { eventsOf } from "../sim/follower.ts";
 import { settlementWithLimits } from "../state/index.ts";
 import { ACME, CASH, DEPOSIT, FEE, NOTICE_MS, openWorld, PARAMETERS, PEOPLE, USD } from "./world.ts";
 

@@ -8,10 +8,11 @@ import { createLedger } from "../../../ledger/ledger.ts";
 import { openModuleChain } from "../../../ledger/modules/test_chain.ts";
 import { pairHasher } from "../../../simulator/cluster/pair_hasher.ts";
 import { marketsOf, state as marketsState } from "../../markets/state/index.ts";
-import { slotsOf } from "../../oracles/sim/slots.ts";
+import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { settlement } from "../api.ts";
 import { SETTLEMENT_LIMITS } from "../limits.ts";
-import { createFollower, eventsOf, postedOf } from "../sim/follower.ts";
+import { postedOf } from "../../../simulator/modules/posted.ts";
+import { createFollower, eventsOf } from "../sim/follower.ts";
 import { settlementWithLimits } from "../state/index.ts";
 
 export const [FEE, ACME, USD] = [1, 2, 3];

@@ -9,7 +9,7 @@ import { durationOf, formatDuration } from "../../../node/command/duration.ts";
 import { usageFailure } from "../../../node/command/failure.ts";
 import { integerOf } from "../../../node/command/options.ts";
 import { disableDebuggerSignal } from "../../../node/command/signals.ts";
-import { type SendOptions, withSigner } from "../../settlement/commands/sending.ts";
+import { type SendOptions, withSigner } from "../../../node/cli/sending.ts";
 import { PLANNER_DEFAULTS } from "../planner/decide.ts";
 import { type PlannerOptions, runPlanner, standingOf } from "./planner.ts";
 

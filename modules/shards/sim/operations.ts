@@ -5,7 +5,7 @@ import type { Stream } from "../../../simulator/trace/streams.ts";
 import { encodeMarketOperation, type MarketOperation } from "../../../types/markets/market_operation.ts";
 import { ALL_MARKETS } from "../../../types/markets/markets.ts";
 import { OPERATION_FLAG_LINKED, type Operation } from "../../../types/transactions/transaction.ts";
-import { slotsOf } from "../../oracles/sim/slots.ts";
+import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { shards } from "../api.ts";
 
 export interface Setting {

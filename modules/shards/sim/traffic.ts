@@ -11,7 +11,7 @@ import { Height } from "../../../types/ids.ts";
 import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";
 import type { Operation } from "../../../types/transactions/transaction.ts";
 import { tradedMarketsOf } from "../../markets/sim/traffic.ts";
-import { slotsOf } from "../../oracles/sim/slots.ts";
+import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { shards } from "../api.ts";
 import { drawTransaction } from "./operations.ts";
 

@@ -22,7 +22,7 @@ import { state as guardsState } from "../../guards/state/index.ts";
 import { state as lendingState } from "../../lending/state/index.ts";
 import { state as marginState } from "../../margin/state/index.ts";
 import { frozenMarketsOf, marketsOf } from "../../markets/state/index.ts";
-import { slotsOf } from "../../oracles/sim/slots.ts";
+import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { state as oraclesState } from "../../oracles/state/index.ts";
 import { encodeReporters } from "../../oracles/wire/feeds.ts";
 import { state as revisionState } from "../../revision/state/index.ts";

@@ -19,7 +19,7 @@ import { buildTransaction } from "../../../types/transactions/transaction.ts";
 import { MARKET_LIMITS } from "../../markets/limits.ts";
 import { marketsOf, marketsWithLimits } from "../../markets/state/index.ts";
 import { createShardServer } from "../../markets/state/shards/server.ts";
-import { slotsOf } from "../../oracles/sim/slots.ts";
+import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { shards } from "../api.ts";
 import { createFollower, eventsOf } from "../sim/follower.ts";
 import { shardsWithLimits } from "../state/index.ts";

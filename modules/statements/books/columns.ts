@@ -1,7 +1,7 @@
 /** BR27 Finds out what the columns of a table mean, from their names. */
 
 import { InputError } from "../../../types/assets/units.ts";
-import { zoneTextIn } from "../../oracles/prices/zones.ts";
+import { zoneTextIn } from "../../../types/csv/zones.ts";
 import { withoutUnit } from "./currencies.ts";
 import { listed, quoted } from "./reading.ts";
 

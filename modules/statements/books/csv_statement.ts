@@ -2,7 +2,7 @@
  *  the rows. */
 
 import { InputError } from "../../../types/assets/units.ts";
-import { parseCsv, SEPARATORS } from "../../oracles/prices/csv.ts";
+import { parseCsv, SEPARATORS } from "../../../types/csv/csv.ts";
 import { type Columns, columnsOf, hasOnlyRoleNames, isHeader, parseColumnChoice, type Role } from "./columns.ts";
 import { type BookContent, counted, quoted, type ReadOptions, shortened } from "./reading.ts";
 import { PENDING, type Row } from "./rows.ts";

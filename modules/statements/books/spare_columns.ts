@@ -2,7 +2,7 @@
  *  agrees. Otherwise it stops the book, or puts its rows in doubt. `--columns ROLE=` says that there is none. */
 
 import { InputError } from "../../../types/assets/units.ts";
-import { isMissing } from "../../oracles/prices/cells.ts";
+import { isMissing } from "../../../types/csv/cells.ts";
 import { keyOf, parseColumnChoice, type Role } from "./columns.ts";
 import { codesOf, isCurrency, marksInName, scaleIn } from "./currencies.ts";
 import { listed, quoted, type ReadOptions, wantedCurrencyOf } from "./reading.ts";

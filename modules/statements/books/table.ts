@@ -2,7 +2,7 @@
  *  a row that is left out would be reported as a break. */
 
 import { formatUnits, InputError } from "../../../types/assets/units.ts";
-import { dayAt, splitZone, UTC } from "../../oracles/prices/zones.ts";
+import { dayAt, splitZone, UTC } from "../../../types/csv/zones.ts";
 import type { Entry, KnownBook } from "./book.ts";
 import { parseColumnChoice } from "./columns.ts";
 import {

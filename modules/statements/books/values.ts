@@ -2,8 +2,8 @@
 
 import { InputError } from "../../../types/assets/units.ts";
 import type { AccountId } from "../../../types/ids.ts";
-import { type DateOrder, type DecimalMark, dateMsOf, numberTextOf, SERIAL_DAYS } from "../../oracles/prices/cells.ts";
-import { dayAt, instantsOf, splitZone, UTC, type Zone } from "../../oracles/prices/zones.ts";
+import { type DateOrder, type DecimalMark, dateMsOf, numberTextOf, SERIAL_DAYS } from "../../../types/csv/cells.ts";
+import { dayAt, instantsOf, splitZone, UTC, type Zone } from "../../../types/csv/zones.ts";
 import { DAY_MS, type Entry } from "./book.ts";
 import { splitCurrency } from "./currencies.ts";
 import { quoted, type ReadOptions } from "./reading.ts";

@@ -9,8 +9,8 @@ import { type Actor, actorOf, FEE_ASSET, feeOf, SECOND_ASSET } from "../../../si
 import type { ModuleTraffic, TrafficContext } from "../../../simulator/workload/module_traffic.ts";
 import { compose } from "../../../simulator/workload/traffic.ts";
 import type { Operation } from "../../../types/transactions/transaction.ts";
-import { namesModule } from "../../oracles/sim/reporters.ts";
-import { slotsOf } from "../../oracles/sim/slots.ts";
+import { namesModule } from "../../../simulator/modules/named.ts";
+import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { statements } from "../api.ts";
 
 export const PARAMETERS = { watchDeposit: 100n };

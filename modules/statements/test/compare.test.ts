@@ -6,7 +6,7 @@ import { join } from "node:path";
 import t from "tap";
 import { holds } from "../../../test/support/property.ts";
 import { fc } from "../../../test/support/seeded.ts";
-import { parseCsv } from "../../oracles/prices/csv.ts";
+import { parseCsv } from "../../../types/csv/csv.ts";
 import { DAY_MS, sumOf } from "../books/book.ts";
 import { compare } from "../books/compare.ts";
 import { checkReportPath, reportOf, writeReport } from "../commands/books/report.ts";

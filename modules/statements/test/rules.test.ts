@@ -10,7 +10,7 @@ import { accountAt, openModuleChain } from "../../../ledger/modules/test_chain.t
 import { state as markets } from "../../markets/state/index.ts";
 import { ANYBODY, namespaces } from "../../namespaces/api.ts";
 import { state as namespacesState } from "../../namespaces/state/index.ts";
-import { slotsOf } from "../../oracles/sim/slots.ts";
+import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { statements } from "../api.ts";
 import { createFollower } from "../sim/follower.ts";
 import { state } from "../state/index.ts";

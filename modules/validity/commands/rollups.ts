@@ -5,8 +5,8 @@ import { clientOf, orFail, printable, sent, type TrustChoice, withTrustOptions }
 import { warn } from "../../../node/cli/outcome.ts";
 import { resolveAccount } from "../../../node/cli/testnet_account.ts";
 import { formatTable, type JsonChoice, printResult } from "../../../node/command/result.ts";
-import { reportGoverned } from "../../margin/commands/venue.ts";
-import { withSigner } from "../../settlement/commands/sending.ts";
+import { reportGoverned } from "../../venue/commands/governed.ts";
+import { withSigner } from "../../../node/cli/sending.ts";
 import { privateTransfers } from "../client/index.ts";
 import { SHAPE_NAMES, type ShapeName } from "../wire/shapes.ts";
 import { ASSET, addSigned, choiceOf, type Options, signerOf } from "./options.ts";

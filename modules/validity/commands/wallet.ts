@@ -9,7 +9,7 @@ import { resolveAccount } from "../../../node/cli/testnet_account.ts";
 import { durationOf, formatDuration } from "../../../node/command/duration.ts";
 import { CommandFailure } from "../../../node/command/failure.ts";
 import { printResult } from "../../../node/command/result.ts";
-import { printReceipt } from "../../settlement/commands/sending.ts";
+import { printReceipt } from "../../../node/cli/sending.ts";
 import type { PrivatePayment } from "../client/payments.ts";
 import { REFUSALS } from "../wire/operator.ts";
 import { ASSET, addSigned, choiceOf, type Options, signerOf } from "./options.ts";

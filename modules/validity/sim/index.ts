@@ -1,7 +1,7 @@
 /** The part of validity in the simulator: owners and a cheating operator, tokens in place of proofs, a model, and planted bugs. */
 
 import type { ModuleSim } from "../../../simulator/module_sim.ts";
-import { namesModule } from "../../oracles/sim/reporters.ts";
+import { namesModule } from "../../../simulator/modules/named.ts";
 import { peopleOf } from "../../venue/sim/index.ts";
 import { validity } from "../api.ts";
 import { createFollower } from "./follower.ts";

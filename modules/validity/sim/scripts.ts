@@ -3,7 +3,7 @@
 import { type Script, type ScriptContext, send, waitFor } from "../../../simulator/combined/script.ts";
 import { SECOND_ASSET } from "../../../simulator/workload/genesis.ts";
 import { announcementOf } from "../../../types/venue/announcement.ts";
-import { slotsOf } from "../../oracles/sim/slots.ts";
+import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { asVenue } from "../../venue/sim/scripts.ts";
 import { validity } from "../api.ts";
 import { tagOf } from "../crypto/accounts.ts";

@@ -10,8 +10,8 @@ import type { SimulatedNodes, TrafficContext } from "../../../simulator/workload
 import { compose } from "../../../simulator/workload/traffic.ts";
 import type { Operation } from "../../../types/transactions/transaction.ts";
 import { announcementOf } from "../../../types/venue/announcement.ts";
-import { namesModule } from "../../oracles/sim/reporters.ts";
-import { slotsOf } from "../../oracles/sim/slots.ts";
+import { namesModule } from "../../../simulator/modules/named.ts";
+import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { venue } from "../../venue/api.ts";
 import { peopleOf } from "../../venue/sim/index.ts";
 import { validity } from "../api.ts";

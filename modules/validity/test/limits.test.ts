@@ -1,7 +1,7 @@
 /** Who gets a rollup's ids, and how many proofs a block verifies, at revision 1. The model follows every block. */
 
 import t from "tap";
-import { slotsOf } from "../../oracles/sim/slots.ts";
+import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { ADMISSION_NONCE, PUBLIC_IDS, validity } from "../api.ts";
 import { tagOf } from "../crypto/accounts.ts";
 import { encodeBatch } from "../wire/batch.ts";

@@ -9,7 +9,7 @@ import { decoded, implement } from "../../../ledger/modules/interface.ts";
 import { OPERATIONS_AT } from "../../../ledger/transactions/transaction_bytes.ts";
 import { defineModule } from "../../../types/modules/declaration.ts";
 import { buildTransaction, OPERATION_BYTES } from "../../../types/transactions/transaction.ts";
-import { slotsOf } from "../../oracles/sim/slots.ts";
+import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { validity } from "../api.ts";
 import { SheetBook } from "../client/sheet_book.ts";
 import { tagOf } from "../crypto/accounts.ts";

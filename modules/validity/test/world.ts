@@ -14,7 +14,7 @@ import { planOperations, planSigningBytes } from "../../../types/modules/upgrade
 import { buildTransaction } from "../../../types/transactions/transaction.ts";
 import { encodeKeys } from "../../../types/venue/announcement.ts";
 import { state as markets } from "../../markets/state/index.ts";
-import { slotsOf } from "../../oracles/sim/slots.ts";
+import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { state as revisionState } from "../../revision/state/index.ts";
 import { state as venue } from "../../venue/state/index.ts";
 import { validity } from "../api.ts";

@@ -9,7 +9,7 @@ import { encodeMarketOperation } from "../../../types/markets/market_operation.t
 import type { MarketsReader } from "../../../types/markets/markets.ts";
 import { encodeLongOperation } from "../../../types/modules/long_operation.ts";
 import { type Announced, announcementOf, venueAnnouncementOf, venueOperationOf } from "../../../types/venue/announcement.ts";
-import { slotsOf } from "../../oracles/sim/slots.ts";
+import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { venue } from "../api.ts";
 import { actsAtOnce, guardianOf, peopleOf } from "./people.ts";
 import { firstSignersOf } from "./random_steps.ts";

@@ -8,7 +8,7 @@ import { applicationState, defineApplication } from "../../../ledger/modules/app
 import { rowsOf } from "../../../ledger/modules/funds.ts";
 import { decoded, implement } from "../../../ledger/modules/interface.ts";
 import { openModuleChain, openTestChain } from "../../../ledger/modules/test_chain.ts";
-import { slotsOf } from "../../../modules/oracles/sim/slots.ts";
+import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { defineModule } from "../../../types/modules/declaration.ts";
 import { moduleAccountOf } from "../../../types/modules/table_layout.ts";
 import { LATEST_RULES } from "../../../types/protocol_rules.ts";

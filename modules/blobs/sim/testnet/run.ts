@@ -8,7 +8,7 @@ import { usageFailure } from "../../../../node/command/failure.ts";
 import type { ModuleContext, ModuleReport, ModuleRun } from "../../../../testnet/module_testnet.ts";
 import { bytesEqual } from "../../../../types/bytes.ts";
 import { ANYBODY, namespaces } from "../../../namespaces/api.ts";
-import { createSenders, readValue } from "../../../oracles/sim/testnet/senders.ts";
+import { createSenders, readValue } from "../../../../testnet/modules/senders.ts";
 import { blobs } from "../../api.ts";
 import { type ErasureCode, encodeBlob } from "../../crypto/coding.ts";
 import { loadErasureCode } from "../../node/erasure_code.ts";

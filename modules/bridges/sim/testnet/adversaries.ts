@@ -5,7 +5,7 @@ import type { Client } from "../../../../client/modules/client.ts";
 import type { AcrossFinding } from "../../../../testnet/chaos/across.ts";
 import type { NetworkFiles } from "../../../../testnet/network_files.ts";
 import type { AccountId } from "../../../../types/ids.ts";
-import { eventsSince } from "../../../oracles/sim/testnet/senders.ts";
+import { eventsSince } from "../../../../testnet/modules/senders.ts";
 import { readRecord } from "../../client/end.ts";
 import { type Evidence, evidenceCodec } from "../../wire/evidence.ts";
 import type { Packet } from "../../wire/packet.ts";

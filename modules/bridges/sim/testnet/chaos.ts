@@ -11,7 +11,7 @@ import type { AcrossClients, AcrossContext, AcrossFinding, ChaosCluster } from "
 import { ED25519 } from "../../../../testnet/chaos/chain.ts";
 import { sleepUntil } from "../../../../testnet/chaos/waiting.ts";
 import { oracles } from "../../../oracles/api.ts";
-import { createSenders, readValue } from "../../../oracles/sim/testnet/senders.ts";
+import { createSenders, readValue } from "../../../../testnet/modules/senders.ts";
 import { peopleOf } from "../../../venue/sim/index.ts";
 import type { RelayerEvent } from "../../client/relayer/events.ts";
 import { type Relayer, startRelayer } from "../../client/relayer/index.ts";

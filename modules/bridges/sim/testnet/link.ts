@@ -8,7 +8,7 @@ import { CommandFailure } from "../../../../node/command/failure.ts";
 import { FEE_ASSET, PREFUNDED_AMOUNT } from "../../../../testnet/parameters.ts";
 import { runningMs } from "../../../../testnet/running_time.ts";
 import type { FundedAccount } from "../../../../testnet/transactions.ts";
-import { eventsSince, type Senders } from "../../../oracles/sim/testnet/senders.ts";
+import { eventsSince, type Senders } from "../../../../testnet/modules/senders.ts";
 import { type End, endOf, proveEnd, readRecord, validatorsAt } from "../../client/end.ts";
 import { isDelivery } from "../../wire/packet.ts";
 

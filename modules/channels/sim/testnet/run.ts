@@ -10,7 +10,7 @@ import { loadBlsSuite } from "../../../../node/machine/bls_suite.ts";
 import type { ModuleContext, ModuleReport, ModuleRun } from "../../../../testnet/module_testnet.ts";
 import { FEE_ASSET } from "../../../../testnet/parameters.ts";
 import type { FundedAccount } from "../../../../testnet/transactions.ts";
-import { createSenders, quantileOf } from "../../../oracles/sim/testnet/senders.ts";
+import { createSenders, quantileOf } from "../../../../testnet/modules/senders.ts";
 import { systemClock } from "../../client/adapters.ts";
 import { expectClientError } from "../../client/errors.ts";
 import { type Channel, type ChannelsClient, channels } from "../../client/index.ts";

@@ -12,7 +12,7 @@ import type { FundedAccount } from "../../../../testnet/transactions.ts";
 import { assert } from "../../../../types/assert.ts";
 import { Height } from "../../../../types/ids.ts";
 import type { Operation } from "../../../../types/transactions/transaction.ts";
-import { FIRST_PRICE } from "../../../markets/sim/testnet/parameters.ts";
+import { FIRST_PRICE } from "../../../../testnet/modules/market_parameters.ts";
 import { openMarkets } from "../../../markets/sim/testnet/traffic.ts";
 
 export interface Timings {

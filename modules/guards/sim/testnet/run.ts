@@ -6,8 +6,8 @@ import type { ModuleContext, ModuleReport, ModuleRun } from "../../../../testnet
 import { FEE_ASSET } from "../../../../testnet/parameters.ts";
 import { assert } from "../../../../types/assert.ts";
 import { margin } from "../../../margin/api.ts";
-import { UNIT } from "../../../markets/sim/testnet/parameters.ts";
-import { createSenders, eventsSince, readValue } from "../../../oracles/sim/testnet/senders.ts";
+import { UNIT } from "../../../../testnet/modules/market_parameters.ts";
+import { createSenders, eventsSince, readValue } from "../../../../testnet/modules/senders.ts";
 import { guards } from "../../api.ts";
 import type { GuardSettings } from "./index.ts";
 import { BOT_UNITS, idOf, startRunaway, startWashers, type Trader, type Venue, WASHER_UNITS } from "./traders.ts";

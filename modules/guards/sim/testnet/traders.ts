@@ -6,8 +6,8 @@ import type { ModuleClient } from "../../../../client/modules/interface.ts";
 import type { AccountId } from "../../../../types/ids.ts";
 import type { Side } from "../../../../types/markets/markets.ts";
 import type { margin } from "../../../margin/api.ts";
-import { UNIT } from "../../../markets/sim/testnet/parameters.ts";
-import type { Senders } from "../../../oracles/sim/testnet/senders.ts";
+import { UNIT } from "../../../../testnet/modules/market_parameters.ts";
+import type { Senders } from "../../../../testnet/modules/senders.ts";
 import type { guards } from "../../api.ts";
 
 export type Trader = Client & { readonly margin: ModuleClient<typeof margin>; readonly guards: ModuleClient<typeof guards> };

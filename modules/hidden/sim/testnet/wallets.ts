@@ -11,7 +11,7 @@ import { moduleAccountOf } from "../../../../types/modules/table_layout.ts";
 import { entriesOf } from "../../../margin/sim/testnet/conserved.ts";
 import { oracles } from "../../../oracles/api.ts";
 import { runReporters } from "../../../oracles/sim/testnet/run.ts";
-import { createSenders, quantileOf, readValue, type Senders } from "../../../oracles/sim/testnet/senders.ts";
+import { createSenders, quantileOf, readValue, type Senders } from "../../../../testnet/modules/senders.ts";
 import { encodeReporters, JUMP_PPM_DEFAULT } from "../../../oracles/wire/feeds.ts";
 import { hidden as api } from "../../api.ts";
 import { HiddenContext } from "../../client/context.ts";

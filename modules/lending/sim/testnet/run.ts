@@ -14,10 +14,10 @@ import { assert } from "../../../../types/assert.ts";
 import { moduleAccountOf } from "../../../../types/modules/table_layout.ts";
 import { margin } from "../../../margin/api.ts";
 import { entriesOf, findImbalance } from "../../../margin/sim/testnet/conserved.ts";
-import { UNIT } from "../../../markets/sim/testnet/parameters.ts";
+import { UNIT } from "../../../../testnet/modules/market_parameters.ts";
 import { oracles } from "../../../oracles/api.ts";
 import type { FeedsRun, RunningFeed } from "../../../oracles/sim/testnet/run.ts";
-import { createSenders, readValue, type Senders } from "../../../oracles/sim/testnet/senders.ts";
+import { createSenders, readValue, type Senders } from "../../../../testnet/modules/senders.ts";
 import { lending } from "../../api.ts";
 import type { LendingSettings } from "./index.ts";
 

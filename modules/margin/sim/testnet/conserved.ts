@@ -2,7 +2,7 @@
 
 import type { ModuleClient, TableClient, TablePage } from "../../../../client/modules/interface.ts";
 import type { TableApi } from "../../../../types/modules/declaration.ts";
-import { readValue } from "../../../oracles/sim/testnet/senders.ts";
+import { readValue } from "../../../../testnet/modules/senders.ts";
 import type { margin } from "../../api.ts";
 
 type Reader = Pick<ModuleClient<typeof margin>, "accounts" | "positions" | "marks" | "listings" | "pools" | "health">;

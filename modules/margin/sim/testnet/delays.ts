@@ -1,6 +1,6 @@
 /** How long after a move of the true price its liquidations and takeovers came. The true prices change at each full second. */
 
-import { quantileOf } from "../../../oracles/sim/testnet/senders.ts";
+import { quantileOf } from "../../../../testnet/modules/senders.ts";
 
 /** A valid index: the time of its block, and of the report that gave it. */
 export interface IndexTimes {

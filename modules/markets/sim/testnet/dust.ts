@@ -4,7 +4,7 @@ import { deposit, openSubaccount, placeOrder, quoteLayer } from "../../../../cli
 import { FEE_ASSET } from "../../../../testnet/parameters.ts";
 import { DEFAULT_MARKET_FIGURES, QUOTE_LAYERS } from "../../../../types/markets/markets.ts";
 import type { Operation } from "../../../../types/transactions/transaction.ts";
-import { TICK_VALUE, UNIT } from "./parameters.ts";
+import { TICK_VALUE, UNIT } from "../../../../testnet/modules/market_parameters.ts";
 
 const HUGE_PRICE = (DEFAULT_MARKET_FIGURES.orderUnitsMin * UNIT) / TICK_VALUE;
 /** Together three times the trades that a market has in a block (X26), because a burst spreads over several blocks. One sealed

@@ -9,7 +9,7 @@ import { waitForSealingKey } from "../../../../testnet/sealed_traffic.ts";
 import { isConserved } from "./conserved.ts";
 import { DUST_SUBACCOUNTS } from "./dust.ts";
 import type { MarketSettings } from "./options.ts";
-import { baseAssetOf } from "./parameters.ts";
+import { baseAssetOf } from "../../../../testnet/modules/market_parameters.ts";
 import type { MarketsSummary } from "./tally.ts";
 import { createMarketTraffic, openMarkets } from "./traffic.ts";
 

@@ -3,7 +3,7 @@
 import type { ChainEvent } from "../../../../client/events.ts";
 import { createBoundedMap } from "../../../../types/collections/bounded_map.ts";
 import type { TransactionHash } from "../../../../types/ids.ts";
-import { TICK_VALUE, UNIT } from "./parameters.ts";
+import { TICK_VALUE, UNIT } from "../../../../testnet/modules/market_parameters.ts";
 
 export interface MarketsSummary {
   /** Two-sided quotes that executed successfully. */

@@ -35,7 +35,7 @@ import type { SealingKey } from "../../../../types/sealing/sealing.ts";
 import type { Operation } from "../../../../types/transactions/transaction.ts";
 import { DUST_OPENING, dustFor } from "./dust.ts";
 import { createIncidents, type Incidents } from "./incidents.ts";
-import { baseAssetOf, DEPOSIT, FIRST_PRICE, LOT, TICK_VALUE, UNIT } from "./parameters.ts";
+import { baseAssetOf, DEPOSIT, FIRST_PRICE, LOT, TICK_VALUE, UNIT } from "../../../../testnet/modules/market_parameters.ts";
 import { createRandomWalk } from "./random_walk.ts";
 import { createMarketTally, type MarketTally, type Sent } from "./tally.ts";
 

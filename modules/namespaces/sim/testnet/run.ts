@@ -4,7 +4,7 @@ import type { Client } from "../../../../client/modules/client.ts";
 import { ClientError } from "../../../../client/modules/errors.ts";
 import { loadBlsSuite } from "../../../../node/machine/bls_suite.ts";
 import type { ModuleContext, ModuleReport, ModuleRun } from "../../../../testnet/module_testnet.ts";
-import { createSenders, readValue, type Senders } from "../../../oracles/sim/testnet/senders.ts";
+import { createSenders, readValue, type Senders } from "../../../../testnet/modules/senders.ts";
 import { ANYBODY, namespaces } from "../../api.ts";
 import { type NamespaceClient, type NamespaceFollowOptions, namespace } from "../../client/index.ts";
 import { BundleTally } from "../bundle_tally.ts";

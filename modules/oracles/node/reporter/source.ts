@@ -1,7 +1,7 @@
 /** What all sources of a reporter share. X89: a source that fails is asked again after a growing pause, and what it reports about a
  *  failure is our own text, never its address or response. */
 
-import { setTimeout as wait } from "node:timers/promises";
+import { pause } from "../../../../node/command/pause.ts";
 import { gunzipSync } from "node:zlib";
 import { systemCodeOf } from "../../../../node/command/failure.ts";
 import { withHttpZone } from "../../../../types/rpc/http_date.ts";
@@ -60,15 +60,6 @@ export async function repeatWithBackoff(
     const retryMs = failed === undefined ? dueMs - performance.now() : Math.max(backoffMs, failed.retryAfterMs ?? 0);
     if (failed !== undefined) onFailure({ reason: failed.reason, retryMs });
     await pause(retryMs, signal);
-  }
-}
-
-/** Returns early when the signal aborts. */
-export async function pause(ms: number, signal: AbortSignal): Promise<void> {
-  try {
-    await wait(Math.max(0, ms), undefined, { signal });
-  } catch (error) {
-    if (!signal.aborted) throw error;
   }
 }
 

@@ -11,7 +11,7 @@ import { readPriceFile } from "../../node/price_file.ts";
 import { encodePrices, encodeReporters, JUMP_PPM_DEFAULT, PRICE_LIMIT } from "../../wire/feeds.ts";
 import type { FeedSettings } from "./options.ts";
 import { type PricePath, replayedFeeds, walkingFeeds } from "./price_paths.ts";
-import { createSenders, eventsSince, quantileOf, readValue, type Senders } from "./senders.ts";
+import { createSenders, eventsSince, quantileOf, readValue, type Senders } from "../../../../testnet/modules/senders.ts";
 
 export interface OraclesSummary {
   /** The share of all feeds and seconds with a valid index. A second without a block has none. */

@@ -8,7 +8,8 @@ import { runReporter, sendReports } from "../../commands/reporting.ts";
 import { section } from "../../commands/venue_section.ts";
 import type { ReporterConfig } from "../../node/reporter/config.ts";
 import { FROZEN_DEFAULT } from "../../node/reporter/price_board.ts";
-import { pause, type Source } from "../../node/reporter/source.ts";
+import { pause } from "../../../../node/command/pause.ts";
+import { type Source } from "../../node/reporter/source.ts";
 
 /** Where a price starts if the file does not say, in steps of its last decimal. */
 const STEPS_DEFAULT = 100_000;

@@ -2,7 +2,7 @@
 
 import type { Client } from "../../../../client/modules/client.ts";
 import type { Operation } from "../../../../types/transactions/transaction.ts";
-import type { Senders } from "../../../oracles/sim/testnet/senders.ts";
+import type { Senders } from "../../../../testnet/modules/senders.ts";
 import { programs } from "../../api.ts";
 import { exampleCode } from "../../examples/index.ts";
 import { assemble } from "../../vm/assembler.ts";

@@ -9,7 +9,7 @@ import { concatBytes } from "../../../../types/bytes.ts";
 import type { AccountId } from "../../../../types/ids.ts";
 import { moduleAccountOf } from "../../../../types/modules/table_layout.ts";
 import { t } from "../../../../types/schema/index.ts";
-import { createSenders, eventsSince, readValue, type Senders } from "../../../oracles/sim/testnet/senders.ts";
+import { createSenders, eventsSince, readValue, type Senders } from "../../../../testnet/modules/senders.ts";
 import { programs } from "../../api.ts";
 import { type ProgramClient, program } from "../../client/index.ts";
 import { programIdOf } from "../../crypto/program_ids.ts";

@@ -15,7 +15,7 @@ import { toHex } from "../../../../types/bytes.ts";
 import { PRICE_MULTIPLE_MAX } from "../../../../types/fees/prices.ts";
 import type { AccountId } from "../../../../types/ids.ts";
 import { COLD_ACCOUNT, LEASE_DAYS } from "../../../../types/rent/leaf.ts";
-import { createSenders, type Senders } from "../../../oracles/sim/testnet/senders.ts";
+import { createSenders, type Senders } from "../../../../testnet/modules/senders.ts";
 import { FIRST_MEMORY, runRound } from "../../commands/keeper/keeper.ts";
 import type { DormantSettings } from "./index.ts";
 

@@ -9,7 +9,7 @@ import { CommandFailure } from "../../../../node/command/failure.ts";
 import type { ModuleContext, ModuleReport, ModuleRun } from "../../../../testnet/module_testnet.ts";
 import { runningMs } from "../../../../testnet/running_time.ts";
 import type { FundedAccount } from "../../../../testnet/transactions.ts";
-import { createSenders, eventsSince, readValue, type Senders } from "../../../oracles/sim/testnet/senders.ts";
+import { createSenders, eventsSince, readValue, type Senders } from "../../../../testnet/modules/senders.ts";
 import { exampleCode } from "../../../programs/examples/index.ts";
 import { rollups } from "../../api.ts";
 import { rollup as extension } from "../../client/index.ts";

@@ -7,8 +7,8 @@ import type { ModuleContext, ModuleReport, ModuleRun } from "../../../../testnet
 import { operatorOf } from "../../../../testnet/network_files.ts";
 import { FEE_ASSET } from "../../../../testnet/parameters.ts";
 import type { AccountId } from "../../../../types/ids.ts";
-import { UNIT } from "../../../markets/sim/testnet/parameters.ts";
-import { createSenders, eventsSince, readValue, type Senders } from "../../../oracles/sim/testnet/senders.ts";
+import { UNIT } from "../../../../testnet/modules/market_parameters.ts";
+import { createSenders, eventsSince, readValue, type Senders } from "../../../../testnet/modules/senders.ts";
 import { settlement } from "../../api.ts";
 import type { SettlementSettings } from "./index.ts";
 

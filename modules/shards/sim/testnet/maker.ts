@@ -2,8 +2,8 @@
 
 import { cancelOrder, type NewOrder, placeOrder } from "../../../../client/market_operations.ts";
 import type { Client } from "../../../../client/modules/client.ts";
-import { FIRST_PRICE } from "../../../markets/sim/testnet/parameters.ts";
-import type { Senders } from "../../../oracles/sim/testnet/senders.ts";
+import { FIRST_PRICE } from "../../../../testnet/modules/market_parameters.ts";
+import type { Senders } from "../../../../testnet/modules/senders.ts";
 
 export interface MakerTally {
   cancels: number;

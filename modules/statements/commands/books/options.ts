@@ -3,7 +3,7 @@
 import { type Command, Option } from "commander";
 import { usageFailure } from "../../../../node/command/failure.ts";
 import { InputError } from "../../../../types/assets/units.ts";
-import { fixedZoneOf, type Zone, zoneOf } from "../../../oracles/prices/zones.ts";
+import { fixedZoneOf, type Zone, zoneOf } from "../../../../types/csv/zones.ts";
 import { lastMsOf } from "../../books/book.ts";
 import { parseColumnChoice } from "../../books/columns.ts";
 import { type BookAsset, quoted, type ReadOptions } from "../../books/reading.ts";

@@ -13,8 +13,8 @@ import type { ModuleContext, ModuleReport, ModuleRun } from "../../../../testnet
 import { operatorOf } from "../../../../testnet/network_files.ts";
 import { FEE_ASSET } from "../../../../testnet/parameters.ts";
 import type { FundedAccount } from "../../../../testnet/transactions.ts";
-import { pause } from "../../../oracles/node/reporter/source.ts";
-import { quantileOf, readValue } from "../../../oracles/sim/testnet/senders.ts";
+import { pause } from "../../../../node/command/pause.ts";
+import { quantileOf, readValue } from "../../../../testnet/modules/senders.ts";
 import { validity, validityV1 } from "../../api.ts";
 import { privateTransfers } from "../../client/index.ts";
 import { SHAPES } from "../../wire/shapes.ts";

@@ -1,17 +1,17 @@
 /** The accounts of a module's traffic on a testnet. They use the SDK as a user's program does, with failover between the validators. */
 
-import { type Client, createClient } from "../../../../client/modules/client.ts";
-import { ClientError } from "../../../../client/modules/errors.ts";
-import type { EventMethod, EventPage, ReadResult, Receipt } from "../../../../client/modules/interface.ts";
-import type { ClientOptions } from "../../../../client/modules/session.ts";
-import { createEd25519Signer } from "../../../../crypto/ed25519_sodium.ts";
-import { CommandFailure } from "../../../../node/command/failure.ts";
-import type { ModuleContext } from "../../../../testnet/module_testnet.ts";
-import { lightPauseMs } from "../../../../testnet/modules/light_pace.ts";
-import { retryAfterStandstill } from "../../../../testnet/running_time.ts";
-import type { FundedAccount } from "../../../../testnet/transactions.ts";
-import type { Fields } from "../../../../types/modules/declaration.ts";
-import { pause } from "../../node/reporter/source.ts";
+import { type Client, createClient } from "../../client/modules/client.ts";
+import { ClientError } from "../../client/modules/errors.ts";
+import type { EventMethod, EventPage, ReadResult, Receipt } from "../../client/modules/interface.ts";
+import type { ClientOptions } from "../../client/modules/session.ts";
+import { createEd25519Signer } from "../../crypto/ed25519_sodium.ts";
+import { CommandFailure } from "../../node/command/failure.ts";
+import type { ModuleContext } from "../module_testnet.ts";
+import { lightPauseMs } from "./light_pace.ts";
+import { retryAfterStandstill } from "../running_time.ts";
+import type { FundedAccount } from "../transactions.ts";
+import type { Fields } from "../../types/modules/declaration.ts";
+import { pause } from "../../node/command/pause.ts";
 
 export type Operations = Parameters<Client["send"]>[0];
 

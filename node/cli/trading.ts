@@ -1,14 +1,14 @@
 /** What the commands of markets share: their options, and the choice between decimals and the ledger's whole numbers. */
 
 import type { Command } from "commander";
-import { type Catalog, findMarket } from "../../../client/index.ts";
-import { answered, type NodeChoice, nodeOption, rpcOf } from "../../../node/cli/node_option.ts";
-import { fromOption, type SignerChoice } from "../../../node/cli/testnet_account.ts";
-import { usageFailure } from "../../../node/command/failure.ts";
-import { integerOf } from "../../../node/command/options.ts";
-import { isForPeople, type JsonChoice, printResult } from "../../../node/command/result.ts";
-import { InputError } from "../../../types/assets/units.ts";
-import { ALL_MARKETS } from "../../../types/markets/markets.ts";
+import { type Catalog, findMarket } from "../../client/index.ts";
+import { answered, type NodeChoice, nodeOption, rpcOf } from "./node_option.ts";
+import { fromOption, type SignerChoice } from "./testnet_account.ts";
+import { usageFailure } from "../command/failure.ts";
+import { integerOf } from "../command/options.ts";
+import { isForPeople, type JsonChoice, printResult } from "../command/result.ts";
+import { InputError } from "../../types/assets/units.ts";
+import { ALL_MARKETS } from "../../types/markets/markets.ts";
 
 export interface Reading extends NodeChoice, JsonChoice {
   readonly raw?: true;

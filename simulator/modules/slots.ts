@@ -1,9 +1,9 @@
 /** An operation of a declared module as the slots of a transaction. */
 
-import type { Layout, ModuleApi, Values } from "../../../types/modules/declaration.ts";
-import { encodePayload } from "../../../types/modules/layout.ts";
-import { encodeLongOperation } from "../../../types/modules/long_operation.ts";
-import type { Operation } from "../../../types/transactions/transaction.ts";
+import type { Layout, ModuleApi, Values } from "../../types/modules/declaration.ts";
+import { encodePayload } from "../../types/modules/layout.ts";
+import { encodeLongOperation } from "../../types/modules/long_operation.ts";
+import type { Operation } from "../../types/transactions/transaction.ts";
 
 export function slotsOf<A extends ModuleApi, K extends keyof A["operations"] & string>(
   api: A,

@@ -1,6 +1,6 @@
 /** Splits CSV text into rows of cells (RFC 4180), with the separators that spreadsheets write. */
 
-import { InputError } from "../../../types/assets/units.ts";
+import { InputError } from "../assets/units.ts";
 
 export interface CsvRow {
   /** Where the row begins, from 1. */

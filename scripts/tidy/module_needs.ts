@@ -1,0 +1,66 @@
+/** A module imports another only along the `needs` of its declaration, directly or not. Tests and benchmarks may import any. */
+
+import { partOf } from "./module_parts.ts";
+import type { Project } from "./project.ts";
+
+/** By the name of a module's folder: what its declarations name in `needs`. */
+export type Needs = ReadonlyMap<string, readonly string[]>;
+
+/** By the start of a path below `modules/`: the further modules that it may import. Each is optional on a chain, so `needs` cannot name it. */
+const EXCEPTIONS: Readonly<Record<string, readonly string[]>> = {
+  // A pledge becomes collateral on the other chain, where that has lending.
+  "bridges/": ["oracles", "margin", "lending"],
+  // Programs read the state of these, send their operations, and price options.
+  "programs/": ["markets", "oracles", "margin", "options", "settlement"],
+  // The reporter also reports volatilities, and a plan checks that no contract loses its feed.
+  "oracles/commands/": ["margin", "options"],
+  "oracles/node/reporter/option_board.ts": ["options"],
+  // Announcements are shown in the words of the module that they change.
+  "venue/client/views.ts": ["oracles", "margin", "options"],
+  "venue/wire/description.ts": ["margin"],
+  // The list of markets names series, and a plan counts assets that the venue has announced.
+  "markets/node/contract_terms.ts": ["options"],
+  "markets/commands/venue_changes.ts": ["venue"],
+  // A venue file lists its assets and spot markets together.
+  "symbols/commands/venue_section.ts": ["markets"],
+  // Margin accounts get dividends.
+  "settlement/state/holders.ts": ["margin"],
+  // Both ends of a bridge are books to compare.
+  "statements/commands/agent/bridge.ts": ["bridges"],
+  // These reuse the load forecast, and the reader of price files.
+  "shards/planner/gas_forecast.ts": ["fees"],
+  "fees/node/load_series.ts": ["oracles"],
+  // The switch of earlier releases, which is not a module.
+  "members/": ["compat"],
+  // Simulations build whole chains, or account for what other modules do on them.
+  "margin/sim/": ["builders", "options", "lending", "guards", "revision"],
+  "hidden/sim/": ["revision"],
+  "guards/sim/": ["bridges", "programs"],
+  "fees/sim/": ["markets", "rent"],
+  "programs/sim/": ["rent"],
+  "rent/sim/": ["settlement"],
+};
+
+/** A declaration stands in a module's pure part, or in `types/` if the kernel uses it. */
+export function readNeeds({ sources }: Project): Needs {
+  const needs = new Map<string, readonly string[]>();
+  for (const { path, text } of sources) {
+    if (partOf(path) !== "api" && !path.startsWith("types/")) continue;
+    const [, name = ""] = path.split("/");
+    const named = [...text.matchAll(/^ {2}needs: \[(.*)\],$/gm)].flatMap(([, list = ""]) => list.split(", "));
+    needs.set(name, [...(needs.get(name) ?? []), ...named]);
+  }
+  return needs;
+}
+
+/** Why one file of `modules/` may not import another; undefined if it may. */
+export function findNeedsError({ from, to }: { readonly from: string; readonly to: string }, needs: Needs): string | undefined {
+  const part = partOf(from);
+  if (part === undefined || ["list", "test", "bench"].includes(part)) return undefined;
+  const [own = "", other = ""] = [from, to].map((path) => path.split("/")[1]);
+  const allowed = new Set([own]);
+  // The loop also visits what it adds.
+  for (const each of allowed) for (const needed of needs.get(each) ?? []) allowed.add(needed);
+  const isExcepted = Object.entries(EXCEPTIONS).some(([start, names]) => from.startsWith(`modules/${start}`) && names.includes(other));
+  return allowed.has(other) || isExcepted ? undefined : `${own} does not need ${other}: move what they share to the kernel's side`;
+}
