@@ -121,7 +121,6 @@ export {
   type RollupSummary,
   rollup,
 } from "../modules/rollups/client/index.ts";
-export type { AmountInput, AmountView } from "./modules/amounts.ts";
 export {
   type Acceptance,
   type DividendView,
@@ -252,6 +251,7 @@ export type { OrderRequest, OrderResult } from "./markets/orders.ts";
 export type { QuoteRequest, QuoteResult } from "./markets/quotes.ts";
 export type { NewAsset, NewMarket } from "./markets/venue.ts";
 export type { BookView, CandleView, FillView, HoldingView, MarketView, OpenOrderView, OrderView, TickerView } from "./markets/views.ts";
+export type { AmountInput, AmountView } from "./modules/amounts.ts";
 export type { Asset } from "./modules/assets.ts";
 export { type Client, type ClientExtension, createClient } from "./modules/client.ts";
 export type { DepositsOptions, RowDeposit, RowDeposits } from "./modules/deposits.ts";

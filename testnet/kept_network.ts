@@ -16,7 +16,6 @@ import { readKeyFile } from "../node/config/key_store.ts";
 import type { LoadedApplication } from "../node/modules/application_file.ts";
 import { fromHex } from "../types/bytes.ts";
 import type { AccountId } from "../types/ids.ts";
-import type { Cluster } from "./cluster.ts";
 import type { KeptNetwork } from "./directory.ts";
 import type { Monitor } from "./monitor.ts";
 import { builderFilesOf, type NetworkFiles, namedPortsOf, validatorFilesOf, writeConfigurations } from "./network_files.ts";
@@ -81,10 +80,15 @@ export async function openNetworkFiles(
   return files;
 }
 
+interface ResumedCluster {
+  heightBefore(): number;
+  serving(): readonly { readonly rpc: string }[];
+}
+
 /** Resumes counting at the network's current height, once its validators serve. Returns the files with each account's next nonce. */
 export async function resumeNetwork(
   files: NetworkFiles,
-  run: { readonly cluster: Cluster; readonly monitor: Monitor; readonly client: RpcClient; readonly output: Output },
+  run: { readonly cluster: ResumedCluster; readonly monitor: Monitor; readonly client: RpcClient; readonly output: Output },
 ): Promise<NetworkFiles> {
   const { cluster, monitor, client, output } = run;
   const height = cluster.heightBefore();

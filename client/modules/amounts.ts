@@ -1,9 +1,9 @@
 /** The amounts of offers and dividends, as users write and read them. */
 
+import { formatUnits, parseUnits } from "../../types/assets/units.ts";
 import { asInput } from "./assets.ts";
 import type { Client } from "./client.ts";
 import { inputError, show } from "./errors.ts";
-import { formatUnits, parseUnits } from "../../types/assets/units.ts";
 
 /** A decimal with its asset, such as "100 ACME" or "12.50 asset 7", or else an asset with a count of its smallest units. */
 export type AmountInput = string | { readonly asset: string | number; readonly units: bigint };

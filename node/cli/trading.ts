@@ -2,13 +2,13 @@
 
 import type { Command } from "commander";
 import { type Catalog, findMarket } from "../../client/index.ts";
-import { answered, type NodeChoice, nodeOption, rpcOf } from "./node_option.ts";
-import { fromOption, type SignerChoice } from "./testnet_account.ts";
+import { InputError } from "../../types/assets/units.ts";
+import { ALL_MARKETS } from "../../types/markets/markets.ts";
 import { usageFailure } from "../command/failure.ts";
 import { integerOf } from "../command/options.ts";
 import { isForPeople, type JsonChoice, printResult } from "../command/result.ts";
-import { InputError } from "../../types/assets/units.ts";
-import { ALL_MARKETS } from "../../types/markets/markets.ts";
+import { answered, type NodeChoice, nodeOption, rpcOf } from "./node_option.ts";
+import { fromOption, type SignerChoice } from "./testnet_account.ts";
 
 export interface Reading extends NodeChoice, JsonChoice {
   readonly raw?: true;

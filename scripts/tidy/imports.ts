@@ -86,7 +86,7 @@ export function checkImports(project: Project): Finding[] {
   return [...[...imports].flatMap(([file, found]) => found.flatMap((each) => validate(file, each, needs))), ...findCircles(imports)];
 }
 
-/** Each import that closes a circle. Type imports count too; a dynamic import does not, since it is how a list loads its entries. */
+/** Each import that closes a circle. Type imports and lazy imports count too. */
 function findCircles(imports: ReadonlyMap<SourceFile, readonly Import[]>): Finding[] {
   const files = new Map([...imports.keys()].map((file) => [file.path, file]));
   const visited = new Set<SourceFile>();
@@ -95,7 +95,7 @@ function findCircles(imports: ReadonlyMap<SourceFile, readonly Import[]>): Findi
     visited.add(file);
     return (imports.get(file) ?? []).flatMap(({ node, specifier }) => {
       const target = files.get(posix.join(posix.dirname(file.path), specifier));
-      if (target === undefined || ts.isCallExpression(node)) return [];
+      if (target === undefined) return [];
       if (!way.includes(target.path)) return visit(target, [...way, target.path]);
       const message = [...way.slice(way.indexOf(target.path)), target.path].join(" imports ");
       return [{ path: file.path, line: lineOfNode(file, node), rule: "import-circle", message }];

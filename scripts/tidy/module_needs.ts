@@ -6,7 +6,8 @@ import type { Project } from "./project.ts";
 /** By the name of a module's folder: what its declarations name in `needs`. */
 export type Needs = ReadonlyMap<string, readonly string[]>;
 
-/** By the start of a path below `modules/`: the further modules that it may import. Each is optional on a chain, so `needs` cannot name it. */
+/** By the start of a path below `modules/`: the further modules that it may import.
+ *  It runs on a chain without them, so `needs` cannot name them. */
 const EXCEPTIONS: Readonly<Record<string, readonly string[]>> = {
   // A pledge becomes collateral on the other chain, where that has lending.
   "bridges/": ["oracles", "margin", "lending"],

@@ -346,11 +346,16 @@ check([
     findings: ["node/b.ts:2 import-circle"],
   },
   {
-    title: "two ways to one file and dynamic imports make no circle",
+    title: "a lazy import closes a circle too",
+    files: { "node/a.ts": 'import "./b.ts";\n', "node/b.ts": 'await import("./a.ts");\n' },
+    findings: ["node/b.ts:2 import-circle"],
+  },
+  {
+    title: "two ways to one file make no circle",
     files: {
       "node/a.ts": 'import "./b.ts";\nimport "./c.ts";\n',
       "node/b.ts": 'import "./c.ts";\n',
-      "node/c.ts": 'await import("./b.ts");\n',
+      "node/c.ts": "export {};\n",
     },
     findings: [],
   },

@@ -6,12 +6,12 @@ import type { EventMethod, EventPage, ReadResult, Receipt } from "../../client/m
 import type { ClientOptions } from "../../client/modules/session.ts";
 import { createEd25519Signer } from "../../crypto/ed25519_sodium.ts";
 import { CommandFailure } from "../../node/command/failure.ts";
+import { pause } from "../../node/command/pause.ts";
+import type { Fields } from "../../types/modules/declaration.ts";
 import type { ModuleContext } from "../module_testnet.ts";
-import { lightPauseMs } from "./light_pace.ts";
 import { retryAfterStandstill } from "../running_time.ts";
 import type { FundedAccount } from "../transactions.ts";
-import type { Fields } from "../../types/modules/declaration.ts";
-import { pause } from "../../node/command/pause.ts";
+import { lightPauseMs } from "./light_pace.ts";
 
 export type Operations = Parameters<Client["send"]>[0];
 

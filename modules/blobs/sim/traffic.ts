@@ -2,6 +2,8 @@
  *  late or repeated. On real nodes, `testnet --blobs` and the chaos scenarios of DA11 take its place. */
 
 import type { WorkloadKeys } from "../../../simulator/modules/declared.ts";
+import { namesModule } from "../../../simulator/modules/named.ts";
+import { slotsOf } from "../../../simulator/modules/slots.ts";
 import type { Fact } from "../../../simulator/trace/facts.ts";
 import { createStream, type Stream } from "../../../simulator/trace/streams.ts";
 import { type Actor, actorOf, feeOf } from "../../../simulator/workload/genesis.ts";
@@ -11,8 +13,6 @@ import { ValidatorIndex } from "../../../types/ids.ts";
 import type { Operation } from "../../../types/transactions/transaction.ts";
 import { isQuorum, Signers, totalWeightOf, type ValidatorSet, weightOfSigners } from "../../../types/votes/validator_set.ts";
 import { namespaces } from "../../namespaces/api.ts";
-import { namesModule } from "../../../simulator/modules/named.ts";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { blobs } from "../api.ts";
 import { encodeBlob } from "../crypto/coding.ts";
 import { type PieceTree, wholeTreeOf } from "../crypto/piece_tree.ts";

@@ -1,10 +1,10 @@
 /** `createClient(…).use(bridges)`: tokens, calls and pledges between two chains, in symbols and decimals. The methods throw ClientError. */
 
+import { parseAmount } from "../../../client/modules/amounts.ts";
 import type { Client, ClientExtension } from "../../../client/modules/client.ts";
 import { inputError, orThrow } from "../../../client/modules/errors.ts";
 import type { ModuleClient, OperationOptions, ReadOptions, Receipt } from "../../../client/modules/interface.ts";
 import type { AccountId } from "../../../types/ids.ts";
-import { parseAmount } from "../../../client/modules/amounts.ts";
 import type { Governed } from "../../venue/client/govern.ts";
 import { bridges as api, type BridgeRecord } from "../api.ts";
 import { remoteAccountOf } from "../crypto/packets.ts";

@@ -4,6 +4,7 @@
 import { parseSize } from "../../../client/catalog.ts";
 import { gasOf } from "../../../client/fees.ts";
 import { SEND_KEYS } from "../../../client/markets/context.ts";
+import { type AmountInput, parseAmount } from "../../../client/modules/amounts.ts";
 import { asInput, describeUnits } from "../../../client/modules/assets.ts";
 import { ClientError, checkKeys, inputError, orThrow, show } from "../../../client/modules/errors.ts";
 import type { ModuleOperation, OperationOptions, Receipt } from "../../../client/modules/interface.ts";
@@ -16,7 +17,6 @@ import type { AccountId } from "../../../types/ids.ts";
 import type { Operation } from "../../../types/transactions/transaction.ts";
 import { LendingContext } from "../../lending/client/context.ts";
 import { openingOf } from "../../margin/client/accounts.ts";
-import { type AmountInput, parseAmount } from "../../../client/modules/amounts.ts";
 import { remoteAccountOf } from "../crypto/packets.ts";
 import { encodeCallOperations } from "../wire/packet.ts";
 import * as terms from "../wire/terms.ts";

@@ -4,13 +4,13 @@ import type { Command } from "commander";
 import { type BridgeSummary, type BridgeView, bridges } from "../../../client/index.ts";
 import { clientOf, withTrustOptions } from "../../../node/cli/client.ts";
 import { warn } from "../../../node/cli/outcome.ts";
+import { printReceipt } from "../../../node/cli/sending.ts";
 import { readSigner, type SignerChoice } from "../../../node/cli/testnet_account.ts";
+import { print } from "../../../node/cli/trading.ts";
 import { durationOf, formatDuration } from "../../../node/command/duration.ts";
 import { integerOf } from "../../../node/command/options.ts";
 import { formatTable, type JsonChoice } from "../../../node/command/result.ts";
-import { printReceipt } from "../../../node/cli/sending.ts";
 import { reportGoverned } from "../../venue/commands/governed.ts";
-import { print } from "../../../node/cli/trading.ts";
 import { explained, type PeerChoice, peerOf, withKey, withPeer } from "./options.ts";
 
 type Options = PeerChoice & SignerChoice & JsonChoice;

@@ -5,11 +5,11 @@ import { type Bridge, bridges, type Client, ClientError, type PacketReceipt, typ
 import { clientOf, printable, sent, type TrustChoice, withTrustOptions } from "../../../node/cli/client.ts";
 import { baseUrlOf } from "../../../node/cli/node_option.ts";
 import { readSigner, type SignerChoice } from "../../../node/cli/testnet_account.ts";
+import { withSigner } from "../../../node/cli/trading.ts";
 import { durationOf } from "../../../node/command/duration.ts";
 import { CommandFailure, EXIT_CODES, usageFailure } from "../../../node/command/failure.ts";
 import { type JsonChoice, printResult } from "../../../node/command/result.ts";
 import { peerUrlsOf } from "../../../node/command/testnet_registry.ts";
-import { withSigner } from "../../../node/cli/trading.ts";
 import { VALID_MS_MAX } from "../wire/terms.ts";
 
 export interface PeerChoice extends TrustChoice {

@@ -2,6 +2,7 @@
 
 import type { Command } from "commander";
 import { type Client, type ModuleOperation, type Operation, transfer } from "../../../client/index.ts";
+import { parseAmount } from "../../../client/modules/amounts.ts";
 import { amountFieldsOf } from "../../../node/cli/amount_fields.ts";
 import { printable } from "../../../node/cli/client.ts";
 import type { Ending } from "../../../node/cli/commands.ts";
@@ -10,7 +11,6 @@ import { usageFailure } from "../../../node/command/failure.ts";
 import { integerOf } from "../../../node/command/options.ts";
 import { declarationFromJson } from "../../../types/modules/declaration_json.ts";
 import { modulesRoute } from "../../../types/rpc/module_routes.ts";
-import { parseAmount } from "../../../client/modules/amounts.ts";
 import { bridgeOf, explained, type PacketChoice, reportPacket, timesOf, withKey, withPacketOptions } from "./options.ts";
 
 interface CallChoice extends Omit<PacketChoice, "bridge"> {

@@ -6,13 +6,13 @@ import { type Client, type RelayerEvent, startRelayer } from "../../../client/in
 import { clientOf, orFail, printable } from "../../../node/cli/client.ts";
 import { warn } from "../../../node/cli/outcome.ts";
 import { readSigner } from "../../../node/cli/testnet_account.ts";
+import { withSigner } from "../../../node/cli/trading.ts";
 import { durationOf } from "../../../node/command/duration.ts";
 import { usageFailure } from "../../../node/command/failure.ts";
 import { HELP_GROUPS } from "../../../node/command/help_groups.ts";
 import type { JsonChoice } from "../../../node/command/result.ts";
 import { disableDebuggerSignal } from "../../../node/command/signals.ts";
 import { defaultNodeUrl, peerUrlsOf } from "../../../node/command/testnet_registry.ts";
-import { withSigner } from "../../../node/cli/trading.ts";
 
 interface Options extends JsonChoice {
   readonly node?: readonly string[];

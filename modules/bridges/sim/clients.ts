@@ -1,12 +1,12 @@
 /** The users of the simulated bridge send transfers and calls both ways. Some of their packets must fail: they are too small, come too
  *  late, pay a stranger, or spend more than they carry. */
 
+import { slotsOf } from "../../../simulator/modules/slots.ts";
 import type { Stream } from "../../../simulator/trace/streams.ts";
 import type { Actor } from "../../../simulator/workload/genesis.ts";
 import { operation } from "../../../simulator/workload/traffic.ts";
 import { toHex } from "../../../types/bytes.ts";
 import type { AccountId } from "../../../types/ids.ts";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { bridges } from "../api.ts";
 import { remoteAccountOf } from "../crypto/packets.ts";
 import { encodeCallOperations } from "../wire/packet.ts";

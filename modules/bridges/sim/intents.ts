@@ -1,10 +1,10 @@
 /** What the simulated clients mean by each of their operations. The model reads these in place of the bytes, so it checks no proof or
  *  signature: it is told who lied. */
 
+import { slotsOf } from "../../../simulator/modules/slots.ts";
 import type { BlockHeader } from "../../../types/blocks/block_header.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import type { Operation } from "../../../types/transactions/transaction.ts";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { bridges } from "../api.ts";
 import { type Evidence, evidenceCodec } from "../wire/evidence.ts";
 import { BRIDGE } from "./cast.ts";

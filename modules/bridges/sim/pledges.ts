@@ -1,6 +1,7 @@
 /** Pledges from cluster 0 to margin accounts on cluster 1 (BR11, BR12). The pledger borrows all that it can against those in its even
  *  subaccounts, and releases those in the odd ones. A buyer bids for the collateral, and redeems at home what it gets. */
 
+import { slotsOf } from "../../../simulator/modules/slots.ts";
 import type { Stream } from "../../../simulator/trace/streams.ts";
 import { linked } from "../../../simulator/workload/traffic.ts";
 import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";
@@ -9,7 +10,6 @@ import type { Operation } from "../../../types/transactions/transaction.ts";
 import { lending } from "../../lending/api.ts";
 import { margin } from "../../margin/api.ts";
 import { UNIT } from "../../margin/sim/traffic.ts";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { bridges } from "../api.ts";
 import { BRIDGE, OWN_ASSET, VOUCHER } from "./cast.ts";
 import { activeIn } from "./chain_view.ts";

@@ -2,12 +2,12 @@
  *  pledges. It sends whatever is still missing, so it also waits for a plan that activates the modules. */
 
 import { validatorSetContext } from "../../../crypto/hashes.ts";
+import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { type Actor, FEE_ASSET } from "../../../simulator/workload/genesis.ts";
 import { operation } from "../../../simulator/workload/traffic.ts";
 import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";
 import type { MarketsReader } from "../../../types/markets/markets.ts";
 import { lending } from "../../lending/api.ts";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { peopleOf } from "../../venue/sim/index.ts";
 import { bridges } from "../api.ts";
 import { remoteAccountOf } from "../crypto/packets.ts";

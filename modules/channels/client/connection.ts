@@ -1,8 +1,8 @@
 /** A client's channel in symbols and decimals. */
 
+import { type AmountInput, type AmountView, amountViewOf } from "../../../client/modules/amounts.ts";
 import type { Client } from "../../../client/modules/client.ts";
 import { checkKeys, inputError } from "../../../client/modules/errors.ts";
-import { type AmountInput, type AmountView, amountViewOf } from "../../../client/modules/amounts.ts";
 import { decodeNet, sharesAfter, ZEROS } from "../crypto/channel_state.ts";
 import { type ChannelUpdate, ClientSide } from "./client_side.ts";
 import type { FollowOptions } from "./dispute.ts";

@@ -2,11 +2,11 @@
 
 import "../../../client/codecs.ts";
 
+import type { AmountInput } from "../../../client/modules/amounts.ts";
 import type { Client, ClientExtension } from "../../../client/modules/client.ts";
 import { checkKeys, inputError, orThrow } from "../../../client/modules/errors.ts";
 import type { OperationOptions, ReadOptions, Receipt } from "../../../client/modules/interface.ts";
 import { idOf } from "../../../client/modules/session.ts";
-import type { AmountInput } from "../../../client/modules/amounts.ts";
 import { channels as api } from "../api.ts";
 import { chainOf, portableSuite, READ, systemClock } from "./adapters.ts";
 import { type Channel, connect } from "./connection.ts";

@@ -1,13 +1,13 @@
 /** CH1: a client opens a channel on its provider's terms. */
 
 import { generateSeed } from "../../../client/keys.ts";
+import type { AmountInput } from "../../../client/modules/amounts.ts";
 import type { Client } from "../../../client/modules/client.ts";
 import { inputError, orThrow, show } from "../../../client/modules/errors.ts";
 import type { ReadOptions } from "../../../client/modules/interface.ts";
 import { idOf } from "../../../client/modules/session.ts";
 import { toHex } from "../../../types/bytes.ts";
 import type { AccountId } from "../../../types/ids.ts";
-import type { AmountInput } from "../../../client/modules/amounts.ts";
 import { channels as api, PAGE_CHANNELS_MAX } from "../api.ts";
 import { READ } from "./adapters.ts";
 import { channelError, providerError } from "./errors.ts";

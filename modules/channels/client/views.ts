@@ -1,9 +1,9 @@
 /** A channel's amounts and its record, as users write and read them. */
 
+import { type AmountInput, type AmountView, amountViewOf, parseAmount } from "../../../client/modules/amounts.ts";
 import type { Client } from "../../../client/modules/client.ts";
 import { inputError, show } from "../../../client/modules/errors.ts";
 import type { AccountId } from "../../../types/ids.ts";
-import { type AmountInput, type AmountView, amountViewOf, parseAmount } from "../../../client/modules/amounts.ts";
 import { channels as api, type ChannelRecord } from "../api.ts";
 import type { ChannelAmounts } from "../crypto/channel_state.ts";
 

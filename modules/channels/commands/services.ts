@@ -1,11 +1,11 @@
 /** A provider and a watchtower as running services: the protocol behind a listener, with its rounds on a timer. */
 
+import type { AmountInput } from "../../../client/modules/amounts.ts";
 import type { Client } from "../../../client/modules/client.ts";
 import { checkKeys, inputError, orThrow } from "../../../client/modules/errors.ts";
 import { idOf } from "../../../client/modules/session.ts";
 import { createEd25519Signer, ed25519PublicKeyOf, verifyEd25519 } from "../../../crypto/ed25519_sodium.ts";
 import { useNativeBytes } from "../../../node/machine/native_bytes.ts";
-import type { AmountInput } from "../../../client/modules/amounts.ts";
 import { channels } from "../api.ts";
 import { chainOf, READ, systemClock } from "../client/adapters.ts";
 import { towerUrlsOf } from "../client/opening.ts";

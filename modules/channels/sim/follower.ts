@@ -1,8 +1,8 @@
 /** CH10: checks the channels' invariants after each block. */
 
 import type { Ledger } from "../../../ledger/ledger.ts";
-import type { Follower } from "../../../simulator/workload/module_model.ts";
 import { postedOf } from "../../../simulator/modules/posted.ts";
+import type { Follower } from "../../../simulator/workload/module_model.ts";
 import type { ChannelRecord } from "../api.ts";
 import { channels } from "../api.ts";
 

@@ -1,8 +1,8 @@
 /** The part of channels in the simulator: parties who dispute, a model, invariants, scenarios and planted bugs. */
 
 import type { ModuleSim } from "../../../simulator/module_sim.ts";
-import { FEE_ASSET } from "../../../simulator/workload/genesis.ts";
 import { namesModule } from "../../../simulator/modules/named.ts";
+import { FEE_ASSET } from "../../../simulator/workload/genesis.ts";
 import { channels } from "../api.ts";
 import { createFollower } from "./follower.ts";
 import { model } from "./model.ts";

@@ -2,6 +2,8 @@
  *  states from both parties and a tower, in any order, until it is paid out. */
 
 import type { WorkloadKeys } from "../../../simulator/modules/declared.ts";
+import { namesModule } from "../../../simulator/modules/named.ts";
+import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { createStream, type Stream } from "../../../simulator/trace/streams.ts";
 import { type Actor, actorOf, FEE_ASSET, feeOf, SECOND_ASSET } from "../../../simulator/workload/genesis.ts";
 import type { ModuleTraffic, TrafficContext } from "../../../simulator/workload/module_traffic.ts";
@@ -9,8 +11,6 @@ import type { Outcome } from "../../../simulator/workload/simulated_client.ts";
 import { compose } from "../../../simulator/workload/traffic.ts";
 import { toHex } from "../../../types/bytes.ts";
 import type { Operation } from "../../../types/transactions/transaction.ts";
-import { namesModule } from "../../../simulator/modules/named.ts";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { channels } from "../api.ts";
 import { encodeNet, type StateContent, stateHashOf, stateSigningBytes, ZEROS } from "../crypto/channel_state.ts";
 

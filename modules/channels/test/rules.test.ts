@@ -3,12 +3,12 @@
 import t from "tap";
 import { closeAccount, openAccount } from "../../../client/operations.ts";
 import { openModuleChain } from "../../../ledger/modules/test_chain.ts";
+import { postedOf } from "../../../simulator/modules/posted.ts";
+import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { NATIVE_ROUTINES } from "../../../test/support/native_routines.ts";
 import { urgentClaimsOf } from "../../../test/support/urgent_claims.ts";
 import { toHex } from "../../../types/bytes.ts";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { state as revisionState } from "../../revision/state/index.ts";
-import { postedOf } from "../../../simulator/modules/posted.ts";
 import { channels } from "../api.ts";
 import { advance } from "../client/dispute.ts";
 import { createTower } from "../client/tower.ts";

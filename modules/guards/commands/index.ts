@@ -6,11 +6,11 @@ import { clientOf, orFail, sent, type TrustChoice } from "../../../node/cli/clie
 import type { ModuleCommands } from "../../../node/cli/commands.ts";
 import { nodeOption } from "../../../node/cli/node_option.ts";
 import { readSigner, resolveAccount, type SignerChoice } from "../../../node/cli/testnet_account.ts";
+import { print, withSigner } from "../../../node/cli/trading.ts";
 import { HELP_GROUPS } from "../../../node/command/help_groups.ts";
 import { integerOf } from "../../../node/command/options.ts";
 import type { JsonChoice } from "../../../node/command/result.ts";
 import { requireRange } from "../../../node/config/plan_values.ts";
-import { print, withSigner } from "../../../node/cli/trading.ts";
 import { DEFAULT_GUARD_PARAMETERS, MEASURE_SECONDS_MAX } from "../wire/limits.ts";
 import { addSurveil, SURVEIL_EXAMPLES } from "./surveil.ts";
 import { describeOverview, describeProtection, describeStatus, timeText } from "./text.ts";

@@ -1,9 +1,9 @@
 /** CM6: an owner names a second key, which then uses each of its rights. */
 
 import { type Script, type ScriptContext, send } from "../../../simulator/combined/script.ts";
+import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { SECOND_ASSET } from "../../../simulator/workload/genesis.ts";
 import { opening } from "../../margin/sim/traffic.ts";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { guards } from "../api.ts";
 import { encodeDailyLimits } from "../wire/limits.ts";
 

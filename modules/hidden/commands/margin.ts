@@ -7,12 +7,12 @@ import type { HiddenKeeperEvent, HiddenLimit, HiddenOffer } from "../../../clien
 import { printable } from "../../../node/cli/client.ts";
 import { warn } from "../../../node/cli/outcome.ts";
 import { resolveAccount } from "../../../node/cli/testnet_account.ts";
+import { print } from "../../../node/cli/trading.ts";
 import { durationOf } from "../../../node/command/duration.ts";
 import { messageOf, usageFailure } from "../../../node/command/failure.ts";
 import { disableDebuggerSignal } from "../../../node/command/signals.ts";
 import { readTextFile } from "../../../node/config/text_file.ts";
 import { report } from "../../margin/commands/options.ts";
-import { print } from "../../../node/cli/trading.ts";
 import { addSigned, explained, limitsOf, type Options, POOL, RATE, walletOf } from "./options.ts";
 import { describeEvent, describePositions } from "./text.ts";
 

@@ -4,9 +4,9 @@ import type { Command } from "commander";
 import { ClientError, type HiddenClient, type HiddenLimit, hidden } from "../../../client/index.ts";
 import { clientOf, printable, sent, type TrustChoice, withTrustOptions } from "../../../node/cli/client.ts";
 import { readSigner, type SignerChoice } from "../../../node/cli/testnet_account.ts";
+import { withSigner } from "../../../node/cli/trading.ts";
 import { usageFailure } from "../../../node/command/failure.ts";
 import type { JsonChoice } from "../../../node/command/result.ts";
-import { withSigner } from "../../../node/cli/trading.ts";
 import { hidden as api } from "../api.ts";
 
 export interface Options extends SignerChoice, TrustChoice, JsonChoice {

@@ -1,9 +1,9 @@
 /** The hidden module's part of the simulator: owners with tokens in place of proofs, the model, scenarios and planted bugs. */
 
 import type { ModuleSim } from "../../../simulator/module_sim.ts";
+import { namesModule } from "../../../simulator/modules/named.ts";
 import type { MutationCase } from "../../../simulator/mutants/protocol.ts";
 import type { Scenario } from "../../../simulator/scenario/manifest.ts";
-import { namesModule } from "../../../simulator/modules/named.ts";
 import { hidden } from "../api.ts";
 import { compareHidden } from "./comparison.ts";
 import { HiddenFollower } from "./follower.ts";

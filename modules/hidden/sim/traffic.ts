@@ -3,6 +3,7 @@
 
 import type { Ledger } from "../../../ledger/ledger.ts";
 import { isCombined, type WorkloadKeys } from "../../../simulator/modules/declared.ts";
+import { namesModule } from "../../../simulator/modules/named.ts";
 import type { Fact } from "../../../simulator/trace/facts.ts";
 import { createStream, type Stream } from "../../../simulator/trace/streams.ts";
 import { type Actor, actorOf, FEE_ASSET, feeOf, type ModuleGenesis, SECOND_ASSET } from "../../../simulator/workload/genesis.ts";
@@ -15,7 +16,6 @@ import { urlOf } from "../../../types/rpc/route.ts";
 import { t } from "../../../types/schema/index.ts";
 import type { Operation } from "../../../types/transactions/transaction.ts";
 import { FIRST_MARK, UNIT } from "../../margin/sim/traffic.ts";
-import { namesModule } from "../../../simulator/modules/named.ts";
 import { hidden } from "../api.ts";
 import { formatPoolList, type ListedPool } from "../wire/pool_list.ts";
 import { Crowd, OWNERS, slotsOfAction } from "./actions.ts";

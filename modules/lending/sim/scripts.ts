@@ -1,9 +1,9 @@
 /** CM6: the terms of the listed collateral change, and a debtor without debt takes its own back. */
 
 import { type Script, type ScriptContext, send } from "../../../simulator/combined/script.ts";
+import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { announcementOf } from "../../../types/venue/announcement.ts";
 import { opening } from "../../margin/sim/traffic.ts";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { guardianOf } from "../../venue/sim/people.ts";
 import { asVenue } from "../../venue/sim/scripts.ts";
 import { lending } from "../api.ts";

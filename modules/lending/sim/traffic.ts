@@ -3,6 +3,8 @@
  *  all that they can. All predict no result, and their operations fail until the module is active. */
 
 import type { WorkloadKeys } from "../../../simulator/modules/declared.ts";
+import { namesModule } from "../../../simulator/modules/named.ts";
+import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { createStream, type Stream } from "../../../simulator/trace/streams.ts";
 import { type Actor, actorOf, FEE_ASSET, type ModuleGenesis, SECOND_ASSET } from "../../../simulator/workload/genesis.ts";
 import type { ModuleTraffic, TrafficContext } from "../../../simulator/workload/module_traffic.ts";
@@ -10,8 +12,6 @@ import { compose } from "../../../simulator/workload/traffic.ts";
 import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";
 import type { Operation } from "../../../types/transactions/transaction.ts";
 import { margin } from "../../margin/api.ts";
-import { namesModule } from "../../../simulator/modules/named.ts";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { lending } from "../api.ts";
 import { formatCollateralList } from "../wire/terms.ts";
 

@@ -2,9 +2,9 @@
 
 import type { Command } from "commander";
 import { orFail, sent, succeeded, withTrustOptions } from "../../../node/cli/client.ts";
+import { print } from "../../../node/cli/trading.ts";
 import { usageFailure } from "../../../node/command/failure.ts";
 import { choiceOf } from "../../../node/command/options.ts";
-import { print } from "../../../node/cli/trading.ts";
 import type { MarginMode } from "../client/accounts.ts";
 import { ACCOUNT, accountToRead, addOwn, type Options, own, report, signerOf, subaccountIn, withAccount } from "./options.ts";
 import { describeHealth, describeNotices, describePositions, describeProven } from "./text.ts";

@@ -3,8 +3,8 @@
 import type { Command } from "commander";
 import { orFail, sent } from "../../../node/cli/client.ts";
 import { resolveAccount } from "../../../node/cli/testnet_account.ts";
-import { usageFailure } from "../../../node/command/failure.ts";
 import { print } from "../../../node/cli/trading.ts";
+import { usageFailure } from "../../../node/command/failure.ts";
 import { addOwn, type Options, own, readerOf, report, signerOf, subaccountIn } from "./options.ts";
 import { describeAccounts, describeBackstops } from "./text.ts";
 

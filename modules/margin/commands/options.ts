@@ -5,9 +5,9 @@ import { type MarginClient, margin, type Receipt } from "../../../client/index.t
 import { clientOf, type TrustChoice } from "../../../node/cli/client.ts";
 import { nodeOption } from "../../../node/cli/node_option.ts";
 import { readSigner, resolveAccount, type SignerChoice } from "../../../node/cli/testnet_account.ts";
+import { print, withSigner } from "../../../node/cli/trading.ts";
 import { integerOf } from "../../../node/command/options.ts";
 import type { JsonChoice } from "../../../node/command/result.ts";
-import { print, withSigner } from "../../../node/cli/trading.ts";
 import { MARGIN_SUBACCOUNT } from "../client/terms.ts";
 
 export interface Options extends SignerChoice, TrustChoice, JsonChoice {

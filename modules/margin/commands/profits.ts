@@ -2,15 +2,15 @@
 
 import type { Command } from "commander";
 import { orFail, sent } from "../../../node/cli/client.ts";
+import { print } from "../../../node/cli/trading.ts";
 import { durationOf, formatDuration } from "../../../node/command/duration.ts";
 import { usageFailure } from "../../../node/command/failure.ts";
 import { formatTable } from "../../../node/command/result.ts";
-import { print } from "../../../node/cli/trading.ts";
+import { reportGoverned } from "../../venue/commands/governed.ts";
 import type { WithdrawalsView } from "../client/profits.ts";
 import { PROFIT_WAIT_SECONDS } from "../wire/contracts.ts";
 import { ACCOUNT, accountToRead, addOwn, type Options, report, signerOf } from "./options.ts";
 import { describeProfitTerms, timeOf } from "./text.ts";
-import { reportGoverned } from "../../venue/commands/governed.ts";
 
 export function addWithdrawals(margin: Command): void {
   addOwn(margin, "withdrawals", "show what can be withdrawn now, and when profit follows")

@@ -3,12 +3,12 @@
 import type { Command } from "commander";
 import { findMarket, type IcebergRequest, type MarginOrderResult } from "../../../client/index.ts";
 import { sent } from "../../../node/cli/client.ts";
+import { asUsage, numberOf, readCatalog } from "../../../node/cli/trading.ts";
 import { usageFailure } from "../../../node/command/failure.ts";
 import { choiceOf } from "../../../node/command/options.ts";
 import type { OrderMode } from "../../../types/markets/market_operation.ts";
 import type { Side } from "../../../types/markets/markets.ts";
 import { followIceberg, sliceTermsOf, VISIBLE } from "../../markets/commands/iceberg.ts";
-import { asUsage, numberOf, readCatalog } from "../../../node/cli/trading.ts";
 import { describeOutcome } from "../../markets/commands/text.ts";
 import { addOwn, MARKET, type Options, own, report, signerOf } from "./options.ts";
 import { describeTrigger } from "./text.ts";

@@ -1,11 +1,11 @@
 /** `sealstone contract open`, `set`, `settle`, `lower-cap`, `fund` and `collect`: what the venue does with perpetuals (X29). */
 
-import { reportGoverned } from "../../venue/commands/governed.ts";
 import type { Command } from "commander";
 import type { ContractTerms } from "../../../client/index.ts";
 import { sent } from "../../../node/cli/client.ts";
 import { nodeOption } from "../../../node/cli/node_option.ts";
 import { withSigner } from "../../../node/cli/trading.ts";
+import { reportGoverned } from "../../venue/commands/governed.ts";
 import { MARKET, type Options, report, signerOf } from "./options.ts";
 
 type OpenOptions = Options & ContractTerms & { readonly tick: string; readonly lot: string; readonly asset?: string };

@@ -2,6 +2,7 @@
  *  in between, and restores of the module's ledger from a snapshot. */
 
 import type { ModuleState } from "../../../ledger/modules/interface.ts";
+import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { createStream, type Stream } from "../../../simulator/trace/streams.ts";
 import { operation } from "../../../simulator/workload/traffic.ts";
 import type { ExecutableBlock } from "../../../types/application.ts";
@@ -11,7 +12,6 @@ import { ALL_MARKETS } from "../../../types/markets/markets.ts";
 import type { Values } from "../../../types/modules/declaration.ts";
 import { LATEST_REVISION } from "../../../types/revisions.ts";
 import { MARKET_LIMITS } from "../../markets/limits.ts";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
 import type { FeedPrice } from "../../oracles/wire/feeds.ts";
 import { margin } from "../api.ts";
 import { MARGIN_LIMITS, type MarginLimits } from "../limits.ts";

@@ -1,11 +1,11 @@
 /** The traders of a replayed crash (crash.ts): their accounts, the transactions that open their positions, and the buyers' quotes. */
 
+import { slotsOf } from "../../../simulator/modules/slots.ts";
 import type { Stream } from "../../../simulator/trace/streams.ts";
 import { InputError } from "../../../types/assets/units.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";
 import type { Operation } from "../../../types/transactions/transaction.ts";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { margin } from "../api.ts";
 import { type ChainSetting, personOf, type Sending } from "./chain.ts";
 import type { ContractRows } from "./invariants.ts";

@@ -1,12 +1,12 @@
 /** Random operations for the comparison. They look at the model's state, so that most succeed and many lie exactly at a bound. Accounts
  *  borrow as much as they may, and two rich traders make the markets. */
 
+import { slotsOf } from "../../../simulator/modules/slots.ts";
 import type { Stream } from "../../../simulator/trace/streams.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import { encodeMarketOperation, type MarketOperation } from "../../../types/markets/market_operation.ts";
 import { ALL_MARKETS } from "../../../types/markets/markets.ts";
 import { OPERATION_FLAG_LINKED, type Operation } from "../../../types/transactions/transaction.ts";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { margin } from "../api.ts";
 import { PROFIT_TERMS } from "../wire/contracts.ts";
 import { GUARDIAN, personOf, type Sending, VENUE } from "./chain.ts";

@@ -2,13 +2,13 @@
 
 import type { Ledger } from "../../../ledger/ledger.ts";
 import { rowsOf, type Script, type ScriptContext, send, waitFor } from "../../../simulator/combined/script.ts";
+import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { type Actor, SECOND_ASSET } from "../../../simulator/workload/genesis.ts";
 import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";
 import { announcementOf } from "../../../types/venue/announcement.ts";
 import { oracles } from "../../oracles/api.ts";
 import { reportersOf } from "../../oracles/sim/reporters.ts";
 import { SCRIPTED_FEED } from "../../oracles/sim/scripts.ts";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { encodePrices } from "../../oracles/wire/feeds.ts";
 import { venue } from "../../venue/api.ts";
 import { guardianOf } from "../../venue/sim/people.ts";

@@ -3,6 +3,8 @@
  *  seconds. All wait until the module is active, and predict no result. */
 
 import type { WorkloadKeys } from "../../../simulator/modules/declared.ts";
+import { namesModule } from "../../../simulator/modules/named.ts";
+import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { createStream, type Stream } from "../../../simulator/trace/streams.ts";
 import { type Actor, actorOf, feeOf, type ModuleGenesis, SECOND_ASSET } from "../../../simulator/workload/genesis.ts";
 import type { ModuleTraffic, TrafficContext } from "../../../simulator/workload/module_traffic.ts";
@@ -12,9 +14,7 @@ import { compose } from "../../../simulator/workload/traffic.ts";
 import { Height } from "../../../types/ids.ts";
 import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";
 import type { Operation } from "../../../types/transactions/transaction.ts";
-import { namesModule } from "../../../simulator/modules/named.ts";
 import { startReporters } from "../../oracles/sim/reporters.ts";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { margin } from "../api.ts";
 import { DEFAULT_CONTRACT_FEES, formatContractList } from "../wire/contracts.ts";
 import type { Id } from "./invariants.ts";

@@ -7,8 +7,6 @@ import { bookViewOf, marketViewOf } from "../../../client/markets/views.ts";
 import { clientOf, orFail } from "../../../node/cli/client.ts";
 import { answered, lightClientOf, type NodeChoice, nodeOption, rpcOf } from "../../../node/cli/node_option.ts";
 import { readSigner, resolveAccount } from "../../../node/cli/testnet_account.ts";
-import { usageFailure } from "../../../node/command/failure.ts";
-import { integerOf } from "../../../node/command/options.ts";
 import {
   asUsage,
   catalogToShow,
@@ -22,6 +20,8 @@ import {
   withSigner,
   withSubaccount,
 } from "../../../node/cli/trading.ts";
+import { usageFailure } from "../../../node/command/failure.ts";
+import { integerOf } from "../../../node/command/options.ts";
 import * as raw from "./raw_text.ts";
 import { findSubaccount, found, servedBy } from "./sending.ts";
 import * as text from "./text.ts";

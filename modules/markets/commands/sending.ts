@@ -15,9 +15,9 @@ import type { Ending } from "../../../node/cli/commands.ts";
 import { answered, type NodeChoice, rpcOf } from "../../../node/cli/node_option.ts";
 import { exitCodeOfStatus, poll } from "../../../node/cli/outcome.ts";
 import { readSigner } from "../../../node/cli/testnet_account.ts";
+import { catalogToShow, print, subaccountOf, type Trading } from "../../../node/cli/trading.ts";
 import { usageFailure } from "../../../node/command/failure.ts";
 import type { SubaccountId } from "../../../types/markets/markets.ts";
-import { catalogToShow, print, subaccountOf, type Trading } from "../../../node/cli/trading.ts";
 import * as raw from "./raw_text.ts";
 import { describeOutcome } from "./text.ts";
 

@@ -19,13 +19,23 @@ import { clientOf, orFail, sent } from "../../../node/cli/client.ts";
 import type { Ending } from "../../../node/cli/commands.ts";
 import { nodeOption } from "../../../node/cli/node_option.ts";
 import { readSigner } from "../../../node/cli/testnet_account.ts";
+import {
+  asUsage,
+  marketNumberOf,
+  numberOf,
+  print,
+  readCatalog,
+  subaccountOf,
+  type Trading,
+  withRaw,
+  withSubaccount,
+} from "../../../node/cli/trading.ts";
 import { usageFailure } from "../../../node/command/failure.ts";
 import { choiceOf, integerOf } from "../../../node/command/options.ts";
 import type { OrderMode } from "../../../types/markets/market_operation.ts";
 import { ALL_MARKETS, type Side } from "../../../types/markets/markets.ts";
 import { PRICE_MAX } from "../limits.ts";
 import { followIceberg, sliceTermsOf, VISIBLE } from "./iceberg.ts";
-import { asUsage, marketNumberOf, numberOf, print, readCatalog, subaccountOf, type Trading, withRaw, withSubaccount } from "../../../node/cli/trading.ts";
 import { findSubaccount, send, servedBy } from "./sending.ts";
 import { describeOutcome, describePreview } from "./text.ts";
 

@@ -6,11 +6,11 @@ import type { Auctions } from "../../../client/markets/venue.ts";
 import { clientOf, sent } from "../../../node/cli/client.ts";
 import { nodeOption } from "../../../node/cli/node_option.ts";
 import { readSigner } from "../../../node/cli/testnet_account.ts";
+import { print, type Trading, withSigner } from "../../../node/cli/trading.ts";
 import { usageFailure } from "../../../node/command/failure.ts";
 import { choiceOf, integerOf } from "../../../node/command/options.ts";
 import type { MarketState } from "../../../types/markets/markets.ts";
 import { venue as venueApi } from "../../../types/venue/venue.ts";
-import { print, type Trading, withSigner } from "../../../node/cli/trading.ts";
 import { describeMarkets, STATE_WORDS } from "./text.ts";
 
 interface AuctionOptions extends Trading {

@@ -1,14 +1,14 @@
 /** Writers on a simulated chain, also on real processes. They send bundles, open and sealed, of which some have a part that must fail. */
 
 import type { WorkloadKeys } from "../../../simulator/modules/declared.ts";
+import { namesModule } from "../../../simulator/modules/named.ts";
+import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { createStream } from "../../../simulator/trace/streams.ts";
 import { type Actor, actorOf, feeOf } from "../../../simulator/workload/genesis.ts";
 import type { ModuleTraffic, TrafficContext } from "../../../simulator/workload/module_traffic.ts";
 import { sealOperations } from "../../../simulator/workload/sealed_traffic.ts";
 import type { Outcome } from "../../../simulator/workload/simulated_client.ts";
 import { compose } from "../../../simulator/workload/traffic.ts";
-import { namesModule } from "../../../simulator/modules/named.ts";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { ANYBODY, namespaces } from "../api.ts";
 import { encodeParts } from "../wire/parts.ts";
 import { BundleTally } from "./bundle_tally.ts";

@@ -3,6 +3,7 @@
 import type { Command } from "commander";
 import { orFail, sent } from "../../../node/cli/client.ts";
 import { nodeOption } from "../../../node/cli/node_option.ts";
+import { numberOf, print, withSigner } from "../../../node/cli/trading.ts";
 import { durationOf } from "../../../node/command/duration.ts";
 import { usageFailure } from "../../../node/command/failure.ts";
 import { choiceOf } from "../../../node/command/options.ts";
@@ -10,7 +11,6 @@ import { EXPIRY_RULE } from "../../../types/markets/series_symbols.ts";
 import { ACCOUNT, addOwn, type Options, own, report, subaccountIn } from "../../margin/commands/options.ts";
 import { type OrderOptions, reportOrder, termsOf, withOrderOptions } from "../../margin/commands/trading.ts";
 import { reportGoverned } from "../../venue/commands/governed.ts";
-import { numberOf, print, withSigner } from "../../../node/cli/trading.ts";
 import { ownerToRead, readerOf, SERIES, signerOf, UNDERLYING } from "./client.ts";
 import { describeChains, describeExpiries, describePortfolio, describeSeries, seriesIn } from "./text.ts";
 

@@ -3,10 +3,10 @@
 import type { Command } from "commander";
 import { orFail, sent } from "../../../node/cli/client.ts";
 import { nodeOption } from "../../../node/cli/node_option.ts";
+import { print, withSigner } from "../../../node/cli/trading.ts";
 import { integerOf } from "../../../node/command/options.ts";
 import { ACCOUNT, addOwn, type Options, own, report, subaccountIn } from "../../margin/commands/options.ts";
 import { reportOrder } from "../../margin/commands/trading.ts";
-import { print, withSigner } from "../../../node/cli/trading.ts";
 import { TENOR_DAYS_MAX } from "../wire/series.ts";
 import { ownerToRead, readerOf, SERIES, signerOf, UNDERLYING } from "./client.ts";
 import { describeHolding, describeVaults } from "./text.ts";

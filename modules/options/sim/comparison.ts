@@ -1,10 +1,10 @@
 /** Runs margin's comparison with the options module and its model added: random series, surfaces, portfolios and vaults. */
 
+import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { createStream, type Stream } from "../../../simulator/trace/streams.ts";
 import { GUARDIAN, REPORTERS, type Sending } from "../../margin/sim/chain.ts";
 import { type Comparison, compareMargin } from "../../margin/sim/comparison.ts";
 import { SERIES_BRANCHES } from "../../margin/sim/model/branches.ts";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
 import type { FeedPrice } from "../../oracles/wire/feeds.ts";
 import { options } from "../api.ts";
 import { OPTIONS_LIMITS, type OptionsLimits } from "../limits.ts";

@@ -1,6 +1,7 @@
 /** Random operations for the comparison, beside those of margin, which trade in series too. They look at the model's state, so that most
  *  succeed and many lie exactly at a bound. */
 
+import { slotsOf } from "../../../simulator/modules/slots.ts";
 import type { Stream } from "../../../simulator/trace/streams.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";
@@ -10,7 +11,6 @@ import { GUARDIAN, type Sending, VENUE } from "../../margin/sim/chain.ts";
 import * as amounts from "../../margin/sim/model/amounts.ts";
 import { largestUpTo } from "../../margin/sim/model/orders.ts";
 import type { Account, Contract } from "../../margin/sim/model/store.ts";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { options } from "../api.ts";
 import { encodeStrikes, encodeWords } from "../wire/series.ts";
 import { type Model, termsOf, type Vault } from "./model/store.ts";

@@ -1,10 +1,10 @@
 /** CM6: an expiry of the second perpetual is listed, and settled before its time. */
 
 import { type Script, type ScriptContext, send, waitFor } from "../../../simulator/combined/script.ts";
+import { slotsOf } from "../../../simulator/modules/slots.ts";
 import type { Actor } from "../../../simulator/workload/genesis.ts";
 import { contractOf } from "../../margin/sim/scripts.ts";
 import { FIRST_MARK } from "../../margin/sim/traffic.ts";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { guardianOf, peopleOf } from "../../venue/sim/people.ts";
 import { options } from "../api.ts";
 import { encodeStrikes } from "../wire/series.ts";

@@ -4,6 +4,8 @@
 
 import { newestLedgerOf, rowsOf } from "../../../simulator/combined/script.ts";
 import { isCombined, type WorkloadKeys } from "../../../simulator/modules/declared.ts";
+import { namesModule } from "../../../simulator/modules/named.ts";
+import { slotsOf } from "../../../simulator/modules/slots.ts";
 import type { Fact } from "../../../simulator/trace/facts.ts";
 import { createStream, type Stream } from "../../../simulator/trace/streams.ts";
 import { type Actor, actorOf, type ModuleGenesis } from "../../../simulator/workload/genesis.ts";
@@ -15,9 +17,7 @@ import { encodeMarketOperation } from "../../../types/markets/market_operation.t
 import type { Operation } from "../../../types/transactions/transaction.ts";
 import { margin } from "../../margin/api.ts";
 import { FIRST_MARK, MARKET_NUMBERS, opening, UNIT } from "../../margin/sim/traffic.ts";
-import { namesModule } from "../../../simulator/modules/named.ts";
 import { sendingReportersOf } from "../../oracles/sim/reporters.ts";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { peopleOf } from "../../venue/sim/index.ts";
 import { options } from "../api.ts";
 import { price } from "../wire/black.ts";

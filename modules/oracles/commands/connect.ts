@@ -6,12 +6,12 @@ import type { Nodes } from "../../../client/modules/nodes.ts";
 import { clientOf, type TrustChoice } from "../../../node/cli/client.ts";
 import { readSigner, type SignerChoice } from "../../../node/cli/testnet_account.ts";
 import { usageFailure } from "../../../node/command/failure.ts";
+import { pause } from "../../../node/command/pause.ts";
 import { disableDebuggerSignal } from "../../../node/command/signals.ts";
 import { modulesRoute } from "../../../types/rpc/module_routes.ts";
 import { options as series } from "../../options/client/index.ts";
 import { oracles as api } from "../api.ts";
 import { type OraclesClient, oracles } from "../client/index.ts";
-import { pause } from "../../../node/command/pause.ts";
 import { REPORT_AGE_MS_MAX } from "../wire/feeds.ts";
 import type { Reporting } from "./reporting.ts";
 

@@ -1,12 +1,12 @@
 /** X89: runs a reporter's sources, and sends one report a second. A slow chain never delays the next report. */
 
 import { ClientError } from "../../../client/modules/errors.ts";
+import { pause } from "../../../node/command/pause.ts";
 import { formatUnits } from "../../../types/assets/units.ts";
 import type { OraclesClient } from "../client/index.ts";
 import type { ReporterConfig } from "../node/reporter/config.ts";
 import { createOptionBoard, type SurfaceReading } from "../node/reporter/option_board.ts";
 import { createPriceBoard, type FeedReading, type PriceBoard } from "../node/reporter/price_board.ts";
-import { pause } from "../../../node/command/pause.ts";
 import { SOURCE_TIMES } from "../node/reporter/source.ts";
 import { PRICE_LIMIT, REPORT_AGE_MS_MAX } from "../wire/feeds.ts";
 

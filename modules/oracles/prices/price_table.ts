@@ -2,10 +2,10 @@
  *  simulator all read their files here. */
 
 import { InputError } from "../../../types/assets/units.ts";
-import { meantHint } from "../../../types/near.ts";
 import { decimalMarkOf, isDateOrClock, isMissing, isNumber, numberOf, timesOf } from "../../../types/csv/cells.ts";
 import { type CsvRow, parseCsv } from "../../../types/csv/csv.ts";
 import { type Zone, zoneOf, zoneTextIn } from "../../../types/csv/zones.ts";
+import { meantHint } from "../../../types/near.ts";
 
 export interface PricePoint {
   /** Since the earliest row of the table. */

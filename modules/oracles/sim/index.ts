@@ -1,11 +1,11 @@
 /** The oracles' part of the simulator: reporters, a model with invariants, and planted bugs. */
 
 import type { ModuleSim } from "../../../simulator/module_sim.ts";
+import { namesModule } from "../../../simulator/modules/named.ts";
 import { createStream } from "../../../simulator/trace/streams.ts";
 import type { FeedPrice } from "../wire/feeds.ts";
 import { createFollower } from "./follower.ts";
 import { MUTANTS } from "./mutants.ts";
-import { namesModule } from "../../../simulator/modules/named.ts";
 import { parametersOf, reportersOf, startReporters } from "./reporters.ts";
 import { scripts } from "./scripts.ts";
 

@@ -1,6 +1,7 @@
 /** The reporters of a simulated chain, also on real processes. Four are honest. The fifth reports half or twice the price. */
 
 import type { WorkloadKeys } from "../../../simulator/modules/declared.ts";
+import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { createStream } from "../../../simulator/trace/streams.ts";
 import { type Actor, actorOf } from "../../../simulator/workload/genesis.ts";
 import type { ModuleTraffic, TrafficContext } from "../../../simulator/workload/module_traffic.ts";
@@ -8,7 +9,6 @@ import { compose, type Traffic } from "../../../simulator/workload/traffic.ts";
 import { Height } from "../../../types/ids.ts";
 import { oracles } from "../api.ts";
 import { encodePrices, encodeReporters, type FeedPrice } from "../wire/feeds.ts";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
 
 /** Feeds 1 and 2. */
 export const SIMULATED_FEEDS = "BTC/USD:2,ETH/USD:2";

@@ -2,6 +2,7 @@
 
 import { existsSync } from "node:fs";
 import t from "tap";
+import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { createStream } from "../../../simulator/trace/streams.ts";
 import { vectorPath } from "../../../test/support/vectors.ts";
 import { encodeLongOperation } from "../../../types/modules/long_operation.ts";
@@ -12,7 +13,6 @@ import { oracles } from "../api.ts";
 import { readPriceFile } from "../node/price_file.ts";
 import { createPriceBoard } from "../node/reporter/price_board.ts";
 import { model } from "../sim/model.ts";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { encodePrices, encodeReporters, FEEDS_MAX, PRICE_LIMIT, splitPrices } from "../wire/feeds.ts";
 import { openFeedChain, reporterId, reporterIds } from "./feed_chain.ts";
 

@@ -1,8 +1,8 @@
 /** The slots with which tests and workloads deploy and call programs. */
 
 import type { ValuesOf } from "../../../ledger/modules/interface.ts";
-import type { Operation } from "../../../types/transactions/transaction.ts";
 import { slotsOf } from "../../../simulator/modules/slots.ts";
+import type { Operation } from "../../../types/transactions/transaction.ts";
 import { programs } from "../api.ts";
 import { codeHashOf, programIdOf } from "../crypto/program_ids.ts";
 import { PIECE_BYTES_MAX } from "../wire/limits.ts";

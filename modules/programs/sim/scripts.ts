@@ -1,6 +1,7 @@
 /** CM6: programs among other modules. One trades perpetuals until the guards stop it, and a keeper tries to evict another. */
 
 import { rowsOf, type Script, type ScriptContext, send, waitFor } from "../../../simulator/combined/script.ts";
+import { namesModule } from "../../../simulator/modules/named.ts";
 import { FEE_ASSET, SECOND_ASSET } from "../../../simulator/workload/genesis.ts";
 import { asciiBytes, concatBytes } from "../../../types/bytes.ts";
 import { encodeMarketOperation, type MarketOperation } from "../../../types/markets/market_operation.ts";
@@ -9,7 +10,6 @@ import { operationToSsz, operationType } from "../../../types/transactions/trans
 import { margin } from "../../margin/api.ts";
 import { contractOf } from "../../margin/sim/scripts.ts";
 import { opening, UNIT } from "../../margin/sim/traffic.ts";
-import { namesModule } from "../../../simulator/modules/named.ts";
 import { evict } from "../../rent/sim/slots.ts";
 import { programs } from "../api.ts";
 import { codeHashOf, programIdOf } from "../crypto/program_ids.ts";

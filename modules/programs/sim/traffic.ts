@@ -2,6 +2,7 @@
  *  their end, and mutated code. */
 
 import { isCombined, type WorkloadKeys } from "../../../simulator/modules/declared.ts";
+import { namesModule } from "../../../simulator/modules/named.ts";
 import { createStream, type Stream } from "../../../simulator/trace/streams.ts";
 import { type Actor, actorOf, FEE_ASSET, feeOf, SECOND_ASSET } from "../../../simulator/workload/genesis.ts";
 import type { ModuleTraffic, TrafficContext } from "../../../simulator/workload/module_traffic.ts";
@@ -10,7 +11,6 @@ import type { Outcome } from "../../../simulator/workload/simulated_client.ts";
 import { compose } from "../../../simulator/workload/traffic.ts";
 import { concatBytes } from "../../../types/bytes.ts";
 import { OPERATION_FLAG_LINKED, type Operation } from "../../../types/transactions/transaction.ts";
-import { namesModule } from "../../../simulator/modules/named.ts";
 import { encodeDeployers, programs } from "../api.ts";
 import { programIdOf } from "../crypto/program_ids.ts";
 import { exampleCode } from "../examples/index.ts";

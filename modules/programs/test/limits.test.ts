@@ -2,9 +2,9 @@
 
 import t from "tap";
 import { accountAt, openModuleChain } from "../../../ledger/modules/test_chain.ts";
+import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { NATIVE_ROUTINES } from "../../../test/support/native_routines.ts";
 import { toHex } from "../../../types/bytes.ts";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { state as revisionState } from "../../revision/state/index.ts";
 import { encodeDeployers, programs } from "../api.ts";
 import { programsModel } from "../sim/model.ts";

@@ -2,12 +2,12 @@
 
 import t from "tap";
 import { plannedModuleOf } from "../../../crypto/table_proof.ts";
+import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";
 import { ALL_MARKETS } from "../../../types/markets/markets.ts";
 import { encodePayload } from "../../../types/modules/layout.ts";
 import { operationToSsz, operationType } from "../../../types/transactions/transaction.ts";
 import { COIN, DOLLAR, idOf, order, SPOT, USD } from "../../margin/test/margin_world.ts";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { revision } from "../../revision/api.ts";
 import { state as revisionState } from "../../revision/state/index.ts";
 import { settlement } from "../../settlement/api.ts";

@@ -3,6 +3,7 @@
 
 import t from "tap";
 import { plannedModuleOf } from "../../../crypto/table_proof.ts";
+import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { createStream } from "../../../simulator/trace/streams.ts";
 import { asciiBytes, concatBytes, fromHex } from "../../../types/bytes.ts";
 import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";
@@ -15,7 +16,6 @@ import { state as guardsState } from "../../guards/state/index.ts";
 import { DEFAULT_GUARD_PARAMETERS } from "../../guards/wire/limits.ts";
 import { margin } from "../../margin/api.ts";
 import { activeOf, BTC, COIN, DOLLAR, idOf, order, SPOT, USD } from "../../margin/test/margin_world.ts";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { rent } from "../../rent/api.ts";
 import { state as rentState } from "../../rent/state/index.ts";
 import { shards } from "../../shards/api.ts";

@@ -3,10 +3,10 @@
 import { type Script, type ScriptContext, send } from "../../../simulator/combined/script.ts";
 import type { ModuleSim } from "../../../simulator/module_sim.ts";
 import { choicesOf } from "../../../simulator/modules/declared.ts";
+import { slotsOf } from "../../../simulator/modules/slots.ts";
 import type { Scenario } from "../../../simulator/scenario/manifest.ts";
 import { FEE_ASSET } from "../../../simulator/workload/genesis.ts";
 import { DAY_MS_MIN } from "../../../types/rent/leaf.ts";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { rent } from "../api.ts";
 import { state } from "../state/index.ts";
 import { RentModel } from "./model.ts";

@@ -5,6 +5,7 @@ import { hashPair } from "../../../crypto/hashes.ts";
 import { PAGE_LEAVES } from "../../../ledger/tables/archive.ts";
 import { newestLedgerOf } from "../../../simulator/combined/script.ts";
 import { isCombined, type WorkloadKeys } from "../../../simulator/modules/declared.ts";
+import { namesModule } from "../../../simulator/modules/named.ts";
 import type { Scenario } from "../../../simulator/scenario/manifest.ts";
 import { createStream } from "../../../simulator/trace/streams.ts";
 import { type Actor, actorOf, FEE_ASSET, FUNDS, feeOf, SECOND_ASSET } from "../../../simulator/workload/genesis.ts";
@@ -15,7 +16,6 @@ import { concatBytes, toHex } from "../../../types/bytes.ts";
 import { type AccountId, Height } from "../../../types/ids.ts";
 import { LEAF, type ProvenLeaf, SEGMENT_DEPTH, SEGMENT_LEAVES_MAX } from "../../../types/rent/leaf.ts";
 import type { Operation } from "../../../types/transactions/transaction.ts";
-import { namesModule } from "../../../simulator/modules/named.ts";
 import { evict, leavesOf, revive } from "./slots.ts";
 import { createTurnover } from "./turnover.ts";
 

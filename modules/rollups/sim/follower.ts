@@ -3,11 +3,11 @@
 import { sha256 } from "../../../crypto/hashes.ts";
 import type { TableReaders } from "../../../ledger/modules/application.ts";
 import type { ActiveModule, ValuesOf } from "../../../ledger/modules/interface.ts";
+import { postedOf } from "../../../simulator/modules/posted.ts";
 import { FEE_ASSET } from "../../../simulator/workload/genesis.ts";
 import type { Follower, FollowerContext } from "../../../simulator/workload/module_model.ts";
 import { concatBytes, fromHex, toHex } from "../../../types/bytes.ts";
 import type { ModuleEvent } from "../../../types/modules/event.ts";
-import { postedOf } from "../../../simulator/modules/posted.ts";
 import { rollups } from "../api.ts";
 import { bankCode } from "./bank_program.ts";
 import { ModelRollup } from "./model.ts";

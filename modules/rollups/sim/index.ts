@@ -1,8 +1,8 @@
 /** The part of rollups in the simulator: honest and dishonest parties, models, invariants, scenarios and planted bugs. */
 
 import type { ModuleSim } from "../../../simulator/module_sim.ts";
-import { SECOND_ASSET } from "../../../simulator/workload/genesis.ts";
 import { namesModule } from "../../../simulator/modules/named.ts";
+import { SECOND_ASSET } from "../../../simulator/workload/genesis.ts";
 import { rollups } from "../api.ts";
 import { RollupFollower } from "./follower.ts";
 import { MUTANTS } from "./mutants.ts";

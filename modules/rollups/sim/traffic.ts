@@ -4,6 +4,8 @@
 import { sha256 } from "../../../crypto/hashes.ts";
 import type { Ledger } from "../../../ledger/ledger.ts";
 import type { TableReaders } from "../../../ledger/modules/application.ts";
+import { namesModule } from "../../../simulator/modules/named.ts";
+import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { createStream, type Stream } from "../../../simulator/trace/streams.ts";
 import { type Actor, feeOf, SECOND_ASSET } from "../../../simulator/workload/genesis.ts";
 import type { ModuleTraffic, SimulatedNodes, TrafficContext } from "../../../simulator/workload/module_traffic.ts";
@@ -12,8 +14,6 @@ import { assert } from "../../../types/assert.ts";
 import { toHex } from "../../../types/bytes.ts";
 import { Height } from "../../../types/ids.ts";
 import type { Operation } from "../../../types/transactions/transaction.ts";
-import { namesModule } from "../../../simulator/modules/named.ts";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { programs } from "../../programs/api.ts";
 import { prepare } from "../../programs/vm/index.ts";
 import { rollups } from "../api.ts";

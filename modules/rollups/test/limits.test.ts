@@ -3,8 +3,8 @@
 import t from "tap";
 import { sha256 } from "../../../crypto/hashes.ts";
 import { accountAt } from "../../../ledger/modules/test_chain.ts";
-import { toHex } from "../../../types/bytes.ts";
 import { slotsOf } from "../../../simulator/modules/slots.ts";
+import { toHex } from "../../../types/bytes.ts";
 import { encodeDeployers, programs } from "../../programs/api.ts";
 import { assemble } from "../../programs/vm/assembler.ts";
 import { prepare } from "../../programs/vm/index.ts";

@@ -1,10 +1,10 @@
 /** Rollups on the real ledger. The world also checks every block against the models (OR14). */
 
 import t from "tap";
+import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { operation } from "../../../simulator/workload/traffic.ts";
 import { concatBytes, toHex } from "../../../types/bytes.ts";
 import { buildTransaction } from "../../../types/transactions/transaction.ts";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { rollups } from "../api.ts";
 import { CALL_PROOF_BYTES } from "../crypto/calls_root.ts";
 import { isInboxOf } from "../crypto/inbox_hash.ts";

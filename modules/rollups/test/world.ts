@@ -3,9 +3,9 @@
 import { ed25519PublicKeyOf, signEd25519, verifyEd25519 } from "../../../crypto/ed25519_sodium.ts";
 import { sha256 } from "../../../crypto/hashes.ts";
 import { openModuleChain } from "../../../ledger/modules/test_chain.ts";
+import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { NATIVE_ROUTINES } from "../../../test/support/native_routines.ts";
 import { asciiBytes, concatBytes, toHex } from "../../../types/bytes.ts";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { programs } from "../../programs/api.ts";
 import { state as programsState } from "../../programs/state/index.ts";
 import { prepare } from "../../programs/vm/index.ts";

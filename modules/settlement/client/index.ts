@@ -1,5 +1,6 @@
 /** `createClient(…).use(settlement)`: offers and dividends in symbols and decimals. The methods throw ClientError. */
 
+import { type AmountInput, type AmountView, amountViewOf, parseAmount } from "../../../client/modules/amounts.ts";
 import type { Client, ClientExtension } from "../../../client/modules/client.ts";
 import { checkKeys, inputError, orThrow, show } from "../../../client/modules/errors.ts";
 import type {
@@ -15,7 +16,6 @@ import { idOf } from "../../../client/modules/session.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import type { Values } from "../../../types/modules/declaration.ts";
 import { settlement as api } from "../api.ts";
-import { type AmountInput, type AmountView, amountViewOf, parseAmount } from "../../../client/modules/amounts.ts";
 
 export interface NewOffer {
   /** What you deliver. It is locked at once. */

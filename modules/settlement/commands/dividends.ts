@@ -2,11 +2,11 @@
 
 import type { Command } from "commander";
 import { clientOf, orFail, sent, type TrustChoice, withTrustOptions } from "../../../node/cli/client.ts";
+import { printReceipt, type SendOptions, withSigner } from "../../../node/cli/sending.ts";
 import { formatDuration, parseDuration } from "../../../node/command/duration.ts";
 import { usageFailure } from "../../../node/command/failure.ts";
 import { formatTable, type JsonChoice, printResult } from "../../../node/command/result.ts";
 import { settlement } from "../client/index.ts";
-import { printReceipt, type SendOptions, withSigner } from "../../../node/cli/sending.ts";
 import { signingClientOf, timeText } from "./sending.ts";
 
 export function addDividends(program: Command): void {

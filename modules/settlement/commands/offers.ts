@@ -2,13 +2,13 @@
 
 import type { Command } from "commander";
 import { clientOf, orFail, sent, type TrustChoice, withTrustOptions } from "../../../node/cli/client.ts";
+import { printReceipt, type SendOptions, withSigner } from "../../../node/cli/sending.ts";
 import { resolveAccount } from "../../../node/cli/testnet_account.ts";
 import { durationOf } from "../../../node/command/duration.ts";
 import { integerOf } from "../../../node/command/options.ts";
 import { formatTable, type JsonChoice, printResult } from "../../../node/command/result.ts";
 import { LISTED_MAX, OFFER_DAYS_MAX } from "../api.ts";
 import { settlement } from "../client/index.ts";
-import { printReceipt, type SendOptions, withSigner } from "../../../node/cli/sending.ts";
 import { signingClientOf, timeText } from "./sending.ts";
 
 const numberOf = (text: string | undefined, name: string): number =>

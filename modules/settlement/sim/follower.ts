@@ -1,8 +1,8 @@
 /** Checks a ledger after each block against the model, and the invariant of X116: the module's account has exactly what it owes. */
 
-import { postedOf } from "../../../simulator/modules/posted.ts";
 import type { Ledger } from "../../../ledger/ledger.ts";
 import type { ActiveModule, TableReader, ValuesOf } from "../../../ledger/modules/interface.ts";
+import { postedOf } from "../../../simulator/modules/posted.ts";
 import type { Follower } from "../../../simulator/workload/module_model.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import type { MarketsReader } from "../../../types/markets/markets.ts";

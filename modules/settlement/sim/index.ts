@@ -1,8 +1,8 @@
 /** Settlement's part of the simulator: dealers and an issuer, a model with invariants, scenarios and planted bugs. */
 
 import type { ModuleSim } from "../../../simulator/module_sim.ts";
-import { FEE_ASSET } from "../../../simulator/workload/genesis.ts";
 import { namesModule } from "../../../simulator/modules/named.ts";
+import { FEE_ASSET } from "../../../simulator/workload/genesis.ts";
 import { settlement } from "../api.ts";
 import { createFollower } from "./follower.ts";
 import { MUTANTS } from "./mutants.ts";

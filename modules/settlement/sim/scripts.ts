@@ -1,9 +1,9 @@
 /** CM6: a maker closes the account to which its leg would return, and collects the debt later (X116). */
 
 import { rowsOf, type Script, type ScriptContext, send, waitFor } from "../../../simulator/combined/script.ts";
+import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { FEE_ASSET, SECOND_ASSET } from "../../../simulator/workload/genesis.ts";
 import { operation } from "../../../simulator/workload/traffic.ts";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { settlement } from "../api.ts";
 
 const asset = SECOND_ASSET;

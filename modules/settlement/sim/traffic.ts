@@ -3,13 +3,13 @@
 
 import { newestLedgerOf, rowsOf } from "../../../simulator/combined/script.ts";
 import { isCombined, type WorkloadKeys } from "../../../simulator/modules/declared.ts";
+import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { createStream } from "../../../simulator/trace/streams.ts";
 import { type Actor, actorOf, createCast, FEE_ASSET, SECOND_ASSET } from "../../../simulator/workload/genesis.ts";
 import type { ModuleTraffic, TrafficContext } from "../../../simulator/workload/module_traffic.ts";
 import { compose } from "../../../simulator/workload/traffic.ts";
 import { Height } from "../../../types/ids.ts";
 import type { Operation } from "../../../types/transactions/transaction.ts";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { settlement } from "../api.ts";
 
 export const PARAMETERS = { offerDeposit: 50n, noticeSeconds: 1, allowsShortNotice: true };

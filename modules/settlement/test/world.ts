@@ -7,11 +7,11 @@ import { openAccount, registerAsset, transfer } from "../../../client/operations
 import { createLedger } from "../../../ledger/ledger.ts";
 import { openModuleChain } from "../../../ledger/modules/test_chain.ts";
 import { pairHasher } from "../../../simulator/cluster/pair_hasher.ts";
-import { marketsOf, state as marketsState } from "../../markets/state/index.ts";
+import { postedOf } from "../../../simulator/modules/posted.ts";
 import { slotsOf } from "../../../simulator/modules/slots.ts";
+import { marketsOf, state as marketsState } from "../../markets/state/index.ts";
 import { settlement } from "../api.ts";
 import { SETTLEMENT_LIMITS } from "../limits.ts";
-import { postedOf } from "../../../simulator/modules/posted.ts";
 import { createFollower, eventsOf } from "../sim/follower.ts";
 import { settlementWithLimits } from "../state/index.ts";
 

@@ -4,11 +4,11 @@
 import type { Command } from "commander";
 import { shards } from "../../../client/shards/index.ts";
 import { clientOf, orFail, printable, sent } from "../../../node/cli/client.ts";
+import { printReceipt, type SendOptions, withSigner } from "../../../node/cli/sending.ts";
 import { readSigner } from "../../../node/cli/testnet_account.ts";
 import { usageFailure } from "../../../node/command/failure.ts";
 import { integerOf } from "../../../node/command/options.ts";
 import { HUB, SHARDS_MAX } from "../../../types/shards/limits.ts";
-import { printReceipt, type SendOptions, withSigner } from "../../../node/cli/sending.ts";
 import { subaccountOf } from "./show.ts";
 
 type TransferOptions = SendOptions & Partial<Readonly<Record<"source" | "to" | "subaccount" | "toSubaccount", string>>>;

@@ -4,12 +4,12 @@ import process from "node:process";
 import type { Command } from "commander";
 import { clientOf, orFail, printable, sent } from "../../../node/cli/client.ts";
 import { warn } from "../../../node/cli/outcome.ts";
+import { type SendOptions, withSigner } from "../../../node/cli/sending.ts";
 import { readSigner } from "../../../node/cli/testnet_account.ts";
 import { durationOf, formatDuration } from "../../../node/command/duration.ts";
 import { usageFailure } from "../../../node/command/failure.ts";
 import { integerOf } from "../../../node/command/options.ts";
 import { disableDebuggerSignal } from "../../../node/command/signals.ts";
-import { type SendOptions, withSigner } from "../../../node/cli/sending.ts";
 import { PLANNER_DEFAULTS } from "../planner/decide.ts";
 import { type PlannerOptions, runPlanner, standingOf } from "./planner.ts";
 

@@ -1,11 +1,11 @@
 /** Random transactions of a trader on a chain with shards. They predict no result: ids collide, money is often on the wrong shard, and
  *  some links span shards. */
 
+import { slotsOf } from "../../../simulator/modules/slots.ts";
 import type { Stream } from "../../../simulator/trace/streams.ts";
 import { encodeMarketOperation, type MarketOperation } from "../../../types/markets/market_operation.ts";
 import { ALL_MARKETS } from "../../../types/markets/markets.ts";
 import { OPERATION_FLAG_LINKED, type Operation } from "../../../types/transactions/transaction.ts";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { shards } from "../api.ts";
 
 export interface Setting {

@@ -2,6 +2,7 @@
  *  those traders too. */
 
 import type { WorkloadKeys } from "../../../simulator/modules/declared.ts";
+import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { createStream } from "../../../simulator/trace/streams.ts";
 import { type Actor, actorOf, FEE_ASSET, feeOf, SECOND_ASSET } from "../../../simulator/workload/genesis.ts";
 import type { ModuleTraffic, TrafficContext } from "../../../simulator/workload/module_traffic.ts";
@@ -11,7 +12,6 @@ import { Height } from "../../../types/ids.ts";
 import { encodeMarketOperation } from "../../../types/markets/market_operation.ts";
 import type { Operation } from "../../../types/transactions/transaction.ts";
 import { tradedMarketsOf } from "../../markets/sim/traffic.ts";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { shards } from "../api.ts";
 import { drawTransaction } from "./operations.ts";
 

@@ -4,13 +4,13 @@
 import { deposit, openSubaccount, withdraw } from "../../../client/market_operations.ts";
 import { closeAccount, linked, transfer } from "../../../client/operations.ts";
 import type { WorkloadKeys } from "../../../simulator/modules/declared.ts";
+import { namesModule } from "../../../simulator/modules/named.ts";
+import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { createStream } from "../../../simulator/trace/streams.ts";
 import { type Actor, actorOf, FEE_ASSET, feeOf, SECOND_ASSET } from "../../../simulator/workload/genesis.ts";
 import type { ModuleTraffic, TrafficContext } from "../../../simulator/workload/module_traffic.ts";
 import { compose } from "../../../simulator/workload/traffic.ts";
 import type { Operation } from "../../../types/transactions/transaction.ts";
-import { namesModule } from "../../../simulator/modules/named.ts";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { statements } from "../api.ts";
 
 export const PARAMETERS = { watchDeposit: 100n };

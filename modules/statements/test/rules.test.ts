@@ -7,10 +7,10 @@ import { admitAsset, deposit, openSubaccount, withdraw } from "../../../client/m
 import { closeAccount, closeAsset, linked, openAccount, pend, post, registerAsset, transfer } from "../../../client/operations.ts";
 import { createLedger } from "../../../ledger/ledger.ts";
 import { accountAt, openModuleChain } from "../../../ledger/modules/test_chain.ts";
+import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { state as markets } from "../../markets/state/index.ts";
 import { ANYBODY, namespaces } from "../../namespaces/api.ts";
 import { state as namespacesState } from "../../namespaces/state/index.ts";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { statements } from "../api.ts";
 import { createFollower } from "../sim/follower.ts";
 import { state } from "../state/index.ts";

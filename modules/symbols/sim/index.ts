@@ -4,8 +4,8 @@
 import { type Script, type ScriptContext, scriptActorsOf, send } from "../../../simulator/combined/script.ts";
 import type { ModuleSim } from "../../../simulator/module_sim.ts";
 import { isCombined } from "../../../simulator/modules/declared.ts";
-import { SECOND_ASSET } from "../../../simulator/workload/genesis.ts";
 import { slotsOf } from "../../../simulator/modules/slots.ts";
+import { SECOND_ASSET } from "../../../simulator/workload/genesis.ts";
 import { symbols } from "../api.ts";
 
 const COMMON = { class: "symbols", file: "modules/symbols/state/index.ts", test: "modules/symbols/test/symbols.test.ts" } as const;

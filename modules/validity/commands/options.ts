@@ -2,9 +2,9 @@
 
 import type { Command } from "commander";
 import { clientOf } from "../../../node/cli/client.ts";
+import { type SendOptions, withSigner } from "../../../node/cli/sending.ts";
 import { readSigner } from "../../../node/cli/testnet_account.ts";
 import { integerOf } from "../../../node/command/options.ts";
-import { type SendOptions, withSigner } from "../../../node/cli/sending.ts";
 import { ROLLUP_NUMBER_MAX } from "../api.ts";
 import { type PrivateClient, privateTransfers } from "../client/index.ts";
 

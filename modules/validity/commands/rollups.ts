@@ -3,10 +3,10 @@
 import { type Command, Option } from "commander";
 import { clientOf, orFail, printable, sent, type TrustChoice, withTrustOptions } from "../../../node/cli/client.ts";
 import { warn } from "../../../node/cli/outcome.ts";
+import { withSigner } from "../../../node/cli/sending.ts";
 import { resolveAccount } from "../../../node/cli/testnet_account.ts";
 import { formatTable, type JsonChoice, printResult } from "../../../node/command/result.ts";
 import { reportGoverned } from "../../venue/commands/governed.ts";
-import { withSigner } from "../../../node/cli/sending.ts";
 import { privateTransfers } from "../client/index.ts";
 import { SHAPE_NAMES, type ShapeName } from "../wire/shapes.ts";
 import { ASSET, addSigned, choiceOf, type Options, signerOf } from "./options.ts";

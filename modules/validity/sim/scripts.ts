@@ -1,9 +1,9 @@
 /** CM6: the venue creates a second rollup, whose only owner leaves it in both ways, and retires it. */
 
 import { type Script, type ScriptContext, send, waitFor } from "../../../simulator/combined/script.ts";
+import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { SECOND_ASSET } from "../../../simulator/workload/genesis.ts";
 import { announcementOf } from "../../../types/venue/announcement.ts";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { asVenue } from "../../venue/sim/scripts.ts";
 import { validity } from "../api.ts";
 import { tagOf } from "../crypto/accounts.ts";

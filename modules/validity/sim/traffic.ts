@@ -4,14 +4,14 @@
 
 import type { Ledger } from "../../../ledger/ledger.ts";
 import { choicesOf, type WorkloadKeys } from "../../../simulator/modules/declared.ts";
+import { namesModule } from "../../../simulator/modules/named.ts";
+import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { createStream, type Stream } from "../../../simulator/trace/streams.ts";
 import { type Actor, actorOf, feeOf, SECOND_ASSET } from "../../../simulator/workload/genesis.ts";
 import type { SimulatedNodes, TrafficContext } from "../../../simulator/workload/module_traffic.ts";
 import { compose } from "../../../simulator/workload/traffic.ts";
 import type { Operation } from "../../../types/transactions/transaction.ts";
 import { announcementOf } from "../../../types/venue/announcement.ts";
-import { namesModule } from "../../../simulator/modules/named.ts";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { venue } from "../../venue/api.ts";
 import { peopleOf } from "../../venue/sim/index.ts";
 import { validity } from "../api.ts";

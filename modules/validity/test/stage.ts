@@ -3,9 +3,9 @@
 
 import { Buffer } from "node:buffer";
 import { ClientError } from "../../../client/modules/errors.ts";
+import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { createStream } from "../../../simulator/trace/streams.ts";
 import { toHex } from "../../../types/bytes.ts";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { validity } from "../api.ts";
 import { privateTransfers } from "../client/index.ts";
 import { isSatisfied } from "../crypto/circuit.ts";

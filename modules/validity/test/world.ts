@@ -7,6 +7,7 @@ import { plannedModuleOf } from "../../../crypto/table_proof.ts";
 import { createLedger } from "../../../ledger/ledger.ts";
 import { strictAudit } from "../../../ledger/modules/ledger_audit.ts";
 import { accountAt, openModuleChain } from "../../../ledger/modules/test_chain.ts";
+import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { createStream } from "../../../simulator/trace/streams.ts";
 import { toHex } from "../../../types/bytes.ts";
 import { localErrorsOf } from "../../../types/modules/result_codes.ts";
@@ -14,7 +15,6 @@ import { planOperations, planSigningBytes } from "../../../types/modules/upgrade
 import { buildTransaction } from "../../../types/transactions/transaction.ts";
 import { encodeKeys } from "../../../types/venue/announcement.ts";
 import { state as markets } from "../../markets/state/index.ts";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { state as revisionState } from "../../revision/state/index.ts";
 import { state as venue } from "../../venue/state/index.ts";
 import { validity } from "../api.ts";

@@ -2,6 +2,7 @@
 
 import type { Ledger } from "../../../ledger/ledger.ts";
 import { rowsOf, type Script, type ScriptContext, send, waitFor } from "../../../simulator/combined/script.ts";
+import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { type Actor, FEE_ASSET } from "../../../simulator/workload/genesis.ts";
 import { operation } from "../../../simulator/workload/traffic.ts";
 import { bytesEqual } from "../../../types/bytes.ts";
@@ -9,7 +10,6 @@ import { encodeMarketOperation } from "../../../types/markets/market_operation.t
 import type { MarketsReader } from "../../../types/markets/markets.ts";
 import { encodeLongOperation } from "../../../types/modules/long_operation.ts";
 import { type Announced, announcementOf, venueAnnouncementOf, venueOperationOf } from "../../../types/venue/announcement.ts";
-import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { venue } from "../api.ts";
 import { actsAtOnce, guardianOf, peopleOf } from "./people.ts";
 import { firstSignersOf } from "./random_steps.ts";

@@ -5,10 +5,7 @@ import { integerOf } from "../../../../node/command/options.ts";
 import type { ModuleTestnet } from "../../../../testnet/module_testnet.ts";
 import { findErasureCode, INSTALL_CODE } from "../../node/erasure_code.ts";
 import { VALIDATORS_MIN } from "../../wire/layout.ts";
-
-export interface BlobSettings {
-  readonly mibPerSecond: number;
-}
+import type { BlobSettings } from "./run.ts";
 
 const [MIB_MAX, SENDERS] = [64, 4];
 

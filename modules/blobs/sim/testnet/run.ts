@@ -6,15 +6,18 @@ import { ClientError } from "../../../../client/modules/errors.ts";
 import { useHashPairs } from "../../../../crypto/hashes.ts";
 import { usageFailure } from "../../../../node/command/failure.ts";
 import type { ModuleContext, ModuleReport, ModuleRun } from "../../../../testnet/module_testnet.ts";
+import { createSenders, readValue } from "../../../../testnet/modules/senders.ts";
 import { bytesEqual } from "../../../../types/bytes.ts";
 import { ANYBODY, namespaces } from "../../../namespaces/api.ts";
-import { createSenders, readValue } from "../../../../testnet/modules/senders.ts";
 import { blobs } from "../../api.ts";
 import { type ErasureCode, encodeBlob } from "../../crypto/coding.ts";
 import { loadErasureCode } from "../../node/erasure_code.ts";
 import { BLOB_BYTES_MAX, VALIDATORS_MIN } from "../../wire/layout.ts";
-import type { BlobSettings } from "./index.ts";
 import { announceBlob, certifyBlob, type NumberedBlob, readBlob } from "./steps.ts";
+
+export interface BlobSettings {
+  readonly mibPerSecond: number;
+}
 
 export interface BlobsSummary {
   readonly certified: number;

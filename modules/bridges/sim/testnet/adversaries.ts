@@ -3,9 +3,9 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Client } from "../../../../client/modules/client.ts";
 import type { AcrossFinding } from "../../../../testnet/chaos/across.ts";
+import { eventsSince } from "../../../../testnet/modules/senders.ts";
 import type { NetworkFiles } from "../../../../testnet/network_files.ts";
 import type { AccountId } from "../../../../types/ids.ts";
-import { eventsSince } from "../../../../testnet/modules/senders.ts";
 import { readRecord } from "../../client/end.ts";
 import { type Evidence, evidenceCodec } from "../../wire/evidence.ts";
 import type { Packet } from "../../wire/packet.ts";

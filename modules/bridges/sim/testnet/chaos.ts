@@ -10,8 +10,8 @@ import { type Actor, FEE_ASSET } from "../../../../simulator/workload/genesis.ts
 import type { AcrossClients, AcrossContext, AcrossFinding, ChaosCluster } from "../../../../testnet/chaos/across.ts";
 import { ED25519 } from "../../../../testnet/chaos/chain.ts";
 import { sleepUntil } from "../../../../testnet/chaos/waiting.ts";
-import { oracles } from "../../../oracles/api.ts";
 import { createSenders, readValue } from "../../../../testnet/modules/senders.ts";
+import { oracles } from "../../../oracles/api.ts";
 import { peopleOf } from "../../../venue/sim/index.ts";
 import type { RelayerEvent } from "../../client/relayer/events.ts";
 import { type Relayer, startRelayer } from "../../client/relayer/index.ts";

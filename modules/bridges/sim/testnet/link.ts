@@ -5,10 +5,10 @@ import type { Client } from "../../../../client/modules/client.ts";
 import { ClientError } from "../../../../client/modules/errors.ts";
 import { openAccount, transfer } from "../../../../client/operations.ts";
 import { CommandFailure } from "../../../../node/command/failure.ts";
+import { eventsSince, type Senders } from "../../../../testnet/modules/senders.ts";
 import { FEE_ASSET, PREFUNDED_AMOUNT } from "../../../../testnet/parameters.ts";
 import { runningMs } from "../../../../testnet/running_time.ts";
 import type { FundedAccount } from "../../../../testnet/transactions.ts";
-import { eventsSince, type Senders } from "../../../../testnet/modules/senders.ts";
 import { type End, endOf, proveEnd, readRecord, validatorsAt } from "../../client/end.ts";
 import { isDelivery } from "../../wire/packet.ts";
 

@@ -2,13 +2,13 @@
 
 import { admitAsset } from "../../../../client/market_operations.ts";
 import type { ModuleContext, ModuleReport } from "../../../../testnet/module_testnet.ts";
+import { UNIT } from "../../../../testnet/modules/market_parameters.ts";
+import { readValue } from "../../../../testnet/modules/senders.ts";
 import { FEE_ASSET } from "../../../../testnet/parameters.ts";
 import type { FundedAccount } from "../../../../testnet/transactions.ts";
 import { lending } from "../../../lending/api.ts";
-import { UNIT } from "../../../../testnet/modules/market_parameters.ts";
 import { oracles } from "../../../oracles/api.ts";
 import { runReporters } from "../../../oracles/sim/testnet/run.ts";
-import { readValue } from "../../../../testnet/modules/senders.ts";
 import { encodeReporters, JUMP_PPM_DEFAULT } from "../../../oracles/wire/feeds.ts";
 import { type Both, both, fundOnPeer, isDrained, isSoWithin, type Link, openRoute, type Route, requireSoon, startBooks } from "./link.ts";
 import { countPledges, listVoucher, pledgeAndBorrow, pledgedOf } from "./pledges.ts";

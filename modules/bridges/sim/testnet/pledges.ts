@@ -4,10 +4,10 @@
 import { admitAsset, openMarket, openSubaccount } from "../../../../client/market_operations.ts";
 import { MarketsContext } from "../../../../client/markets/context.ts";
 import type { Client } from "../../../../client/modules/client.ts";
+import { eventsSince, readValue } from "../../../../testnet/modules/senders.ts";
 import { moduleAccountOf } from "../../../../types/modules/table_layout.ts";
 import { lending } from "../../../lending/api.ts";
 import { margin } from "../../../margin/api.ts";
-import { eventsSince, readValue } from "../../../../testnet/modules/senders.ts";
 import { VALID_MS_DEFAULT } from "../../wire/terms.ts";
 import { type Both, type Link, type Route, recordsOf, requireSoon } from "./link.ts";
 

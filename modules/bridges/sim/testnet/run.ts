@@ -2,11 +2,11 @@
 
 import { loadBlsSuite } from "../../../../node/machine/bls_suite.ts";
 import type { ModuleContext, ModuleReport, ModuleRun } from "../../../../testnet/module_testnet.ts";
+import { createSenders, quantileOf, type Senders } from "../../../../testnet/modules/senders.ts";
 import { operatorOf } from "../../../../testnet/network_files.ts";
 import { FEE_ASSET, PREFUNDED_AMOUNT } from "../../../../testnet/parameters.ts";
 import type { FundedAccount } from "../../../../testnet/transactions.ts";
 import { symbols } from "../../../../types/assets/symbols.ts";
-import { createSenders, quantileOf, type Senders } from "../../../../testnet/modules/senders.ts";
 import { type Relayer, startRelayer } from "../../client/relayer/index.ts";
 import * as links from "./link.ts";
 import { fund, startPayments } from "./payments.ts";

@@ -3,12 +3,7 @@
 import { usageFailure } from "../../../../node/command/failure.ts";
 import { integerOf } from "../../../../node/command/options.ts";
 import type { ModuleTestnet } from "../../../../testnet/module_testnet.ts";
-
-export interface ChannelSettings {
-  /** In each second, for all clients together. */
-  readonly updates: number;
-  readonly staleClose: boolean;
-}
+import type { ChannelSettings } from "./run.ts";
 
 const [UPDATES_MAX, CLIENT_UPDATES, CLIENTS_MAX] = [10_000, 50, 32];
 /** The provider, and the cheater with its victim and the victim's tower. */

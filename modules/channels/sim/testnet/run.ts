@@ -8,17 +8,22 @@ import { createCachedVerifier } from "../../../../ledger/modules/certificates.ts
 import { CommandFailure } from "../../../../node/command/failure.ts";
 import { loadBlsSuite } from "../../../../node/machine/bls_suite.ts";
 import type { ModuleContext, ModuleReport, ModuleRun } from "../../../../testnet/module_testnet.ts";
+import { createSenders, quantileOf } from "../../../../testnet/modules/senders.ts";
 import { FEE_ASSET } from "../../../../testnet/parameters.ts";
 import type { FundedAccount } from "../../../../testnet/transactions.ts";
-import { createSenders, quantileOf } from "../../../../testnet/modules/senders.ts";
 import { systemClock } from "../../client/adapters.ts";
 import { expectClientError } from "../../client/errors.ts";
 import { type Channel, type ChannelsClient, channels } from "../../client/index.ts";
 import { nativeSuite, startProvider } from "../../commands/services.ts";
 import { addAmounts, type ChannelAmounts } from "../../crypto/channel_state.ts";
 import { openChannelStore } from "../../node/file_store.ts";
-import type { ChannelSettings } from "./index.ts";
 import { closeStale, type StaleClose } from "./stale_close.ts";
+
+export interface ChannelSettings {
+  /** In each second, for all clients together. */
+  readonly updates: number;
+  readonly staleClose: boolean;
+}
 
 export interface ChannelsSummary {
   /** Payments and trades that both sides have synced. */

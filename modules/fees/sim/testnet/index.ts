@@ -6,11 +6,7 @@ import type { ModuleNeeds, PlannedNetwork } from "../../../../testnet/module_tes
 import { TESTNET_PARAMETERS } from "../../../../testnet/parameters.ts";
 import { parametersFrom } from "../../parameters.ts";
 import { withLoadSeries } from "./load_series_options.ts";
-
-export interface FeeSettings {
-  /** Transactions per second. */
-  readonly target: number;
-}
+import type { FeeSettings } from "./run.ts";
 
 const TARGET_MAX = 1_000_000;
 /** The accounts whose cancels are timed. */

@@ -13,7 +13,12 @@ import type { ForecastResponse } from "../../../../types/fees/forecast.ts";
 import { accuracyOf, describeAccuracy } from "../../forecast/accuracy.ts";
 import { GATE_STEPS, NO_SCORE } from "../../forecast/forecaster.ts";
 import { readLoadSeries } from "../../node/load_series.ts";
-import type { SeriesSettings } from "./load_series_options.ts";
+
+export interface SeriesSettings {
+  readonly file: string;
+  readonly columns: string | undefined;
+  readonly stepMs: number;
+}
 
 /** A heavier series is scaled down to this mean, so that the chain follows it and does not flatten it. */
 const MEAN_PER_SECOND_MAX = 250;

@@ -5,12 +5,7 @@ import { usageFailure } from "../../../../node/command/failure.ts";
 import { integerOf, type OptionValues } from "../../../../node/command/options.ts";
 import type { ModuleNeeds, ModuleTestnet, PlannedNetwork } from "../../../../testnet/module_testnet.ts";
 import { readLoadSeries } from "../../node/load_series.ts";
-
-export interface SeriesSettings {
-  readonly file: string;
-  readonly columns: string | undefined;
-  readonly stepMs: number;
-}
+import type { SeriesSettings } from "./load_series.ts";
 
 export interface Settings<Base> {
   readonly base: Base | undefined;

@@ -6,13 +6,13 @@ import { chainIdOf } from "../../../../crypto/hashes.ts";
 import { loadSealingSuite } from "../../../../node/machine/sealing_suite.ts";
 import type { ModuleContext } from "../../../../testnet/module_testnet.ts";
 import { lightPauseMs } from "../../../../testnet/modules/light_pace.ts";
+import { FIRST_PRICE } from "../../../../testnet/modules/market_parameters.ts";
 import { offerOf } from "../../../../testnet/offers.ts";
 import { FEE_ASSET } from "../../../../testnet/parameters.ts";
 import type { FundedAccount } from "../../../../testnet/transactions.ts";
 import { assert } from "../../../../types/assert.ts";
 import { Height } from "../../../../types/ids.ts";
 import type { Operation } from "../../../../types/transactions/transaction.ts";
-import { FIRST_PRICE } from "../../../../testnet/modules/market_parameters.ts";
 import { openMarkets } from "../../../markets/sim/testnet/traffic.ts";
 
 export interface Timings {

@@ -5,8 +5,12 @@ import { CommandFailure, usageFailure } from "../../../../node/command/failure.t
 import type { ModuleContext, ModuleRun } from "../../../../testnet/module_testnet.ts";
 import { feeParametersOf } from "../../../../testnet/offers.ts";
 import { costAt } from "../../../../types/fees/prices.ts";
-import type { FeeSettings } from "./index.ts";
 import { openProbes, type Timings } from "./probes.ts";
+
+export interface FeeSettings {
+  /** Transactions per second. */
+  readonly target: number;
+}
 
 export interface FeesSummary {
   /** The highest cost of a transfer, in floors. */

@@ -5,11 +5,7 @@ import { integerOf } from "../../../../node/command/options.ts";
 import type { ModuleTestnet } from "../../../../testnet/module_testnet.ts";
 import { perpsOf } from "../../../oracles/sim/testnet/options.ts";
 import { DEFAULT_GUARD_PARAMETERS } from "../../wire/limits.ts";
-
-export interface GuardSettings {
-  readonly runaway: number;
-  readonly wash: number;
-}
+import type { GuardSettings } from "./run.ts";
 
 const COUNT_MAX = 16;
 

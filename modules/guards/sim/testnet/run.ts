@@ -3,14 +3,18 @@
 import { openSubaccount } from "../../../../client/market_operations.ts";
 import { ClientError } from "../../../../client/modules/errors.ts";
 import type { ModuleContext, ModuleReport, ModuleRun } from "../../../../testnet/module_testnet.ts";
+import { UNIT } from "../../../../testnet/modules/market_parameters.ts";
+import { createSenders, eventsSince, readValue } from "../../../../testnet/modules/senders.ts";
 import { FEE_ASSET } from "../../../../testnet/parameters.ts";
 import { assert } from "../../../../types/assert.ts";
 import { margin } from "../../../margin/api.ts";
-import { UNIT } from "../../../../testnet/modules/market_parameters.ts";
-import { createSenders, eventsSince, readValue } from "../../../../testnet/modules/senders.ts";
 import { guards } from "../../api.ts";
-import type { GuardSettings } from "./index.ts";
 import { BOT_UNITS, idOf, startRunaway, startWashers, type Trader, type Venue, WASHER_UNITS } from "./traders.ts";
+
+export interface GuardSettings {
+  readonly runaway: number;
+  readonly wash: number;
+}
 
 export interface GuardsSummary {
   readonly paused: number;

@@ -3,11 +3,11 @@
 import { cancelAllOrders, placeOrder } from "../../../../client/market_operations.ts";
 import type { Client } from "../../../../client/modules/client.ts";
 import type { ModuleClient } from "../../../../client/modules/interface.ts";
+import { UNIT } from "../../../../testnet/modules/market_parameters.ts";
+import type { Senders } from "../../../../testnet/modules/senders.ts";
 import type { AccountId } from "../../../../types/ids.ts";
 import type { Side } from "../../../../types/markets/markets.ts";
 import type { margin } from "../../../margin/api.ts";
-import { UNIT } from "../../../../testnet/modules/market_parameters.ts";
-import type { Senders } from "../../../../testnet/modules/senders.ts";
 import type { guards } from "../../api.ts";
 
 export type Trader = Client & { readonly margin: ModuleClient<typeof margin>; readonly guards: ModuleClient<typeof guards> };

@@ -3,16 +3,16 @@
 
 import { formatPrice, formatSize } from "../../../../client/catalog.ts";
 import { admitAsset, deposit, openMarket, openSubaccount, quoteLayer } from "../../../../client/market_operations.ts";
+import { pause } from "../../../../node/command/pause.ts";
 import type { ModuleReport } from "../../../../testnet/module_testnet.ts";
+import { baseAssetOf, FIRST_PRICE, LOT, TICK_VALUE, UNIT } from "../../../../testnet/modules/market_parameters.ts";
+import { readValue } from "../../../../testnet/modules/senders.ts";
 import { FEE_ASSET } from "../../../../testnet/parameters.ts";
 import type { FundedAccount } from "../../../../testnet/transactions.ts";
 import { assert } from "../../../../types/assert.ts";
 import { markets } from "../../../../types/markets/declaration.ts";
-import { baseAssetOf, FIRST_PRICE, LOT, TICK_VALUE, UNIT } from "../../../../testnet/modules/market_parameters.ts";
 import { oracles } from "../../../oracles/api.ts";
-import { pause } from "../../../../node/command/pause.ts";
 import type { FeedsRun } from "../../../oracles/sim/testnet/run.ts";
-import { readValue } from "../../../../testnet/modules/senders.ts";
 import { REPORTERS_MIN } from "../../../oracles/wire/feeds.ts";
 import { POLL_MS, type PoolState } from "../../client/context.ts";
 import { COLLECT_MS } from "../../wire/terms.ts";

@@ -5,17 +5,7 @@ import { integerOf } from "../../../../node/command/options.ts";
 import type { ModuleTestnet } from "../../../../testnet/module_testnet.ts";
 import { REPORTERS_MIN } from "../../../oracles/wire/feeds.ts";
 import { AUCTION_ORDERS_MIN, PATIENCE_MS } from "../../wire/terms.ts";
-
-export interface HiddenSettings {
-  readonly orders: number;
-  /** The orders go to a midpoint pool, and not to a ladder. */
-  readonly isMidpoint: boolean;
-  /** So many of the accounts are the auction's. */
-  readonly ofAuction: number;
-  readonly owners: number;
-  /** The price falls by so many percent, within so many seconds. */
-  readonly drop: { readonly percent: number; readonly seconds: number };
-}
+import type { HiddenSettings } from "./margin.ts";
 
 /** So many fit into the bucket at once (HO9). */
 const ORDERS_MAX = 32;

@@ -4,19 +4,29 @@
 import { formatSize } from "../../../../client/catalog.ts";
 import { admitAsset } from "../../../../client/market_operations.ts";
 import type { ModuleReport } from "../../../../testnet/module_testnet.ts";
+import { UNIT } from "../../../../testnet/modules/market_parameters.ts";
+import { eventsSince, readValue } from "../../../../testnet/modules/senders.ts";
 import { FEE_ASSET } from "../../../../testnet/parameters.ts";
 import type { FundedAccount } from "../../../../testnet/transactions.ts";
 import { assert } from "../../../../types/assert.ts";
 import { margin } from "../../../margin/api.ts";
 import { CAP_UNITS, INITIAL_PPM, stepsAt } from "../../../margin/sim/testnet/parameters.ts";
 import { DEFAULT_CONTRACT_FEES } from "../../../margin/wire/contracts.ts";
-import { UNIT } from "../../../../testnet/modules/market_parameters.ts";
-import { eventsSince, readValue } from "../../../../testnet/modules/senders.ts";
 import { REPORTERS_MIN } from "../../../oracles/wire/feeds.ts";
 import type { HiddenKeeperEvent } from "../../client/bands.ts";
 import { priceOfValue } from "../../client/views.ts";
-import type { HiddenSettings } from "./index.ts";
 import { audit, type Delays, delaysOf, openFeed, openPool, type Part, type Traffic, type User } from "./wallets.ts";
+
+export interface HiddenSettings {
+  readonly orders: number;
+  /** The orders go to a midpoint pool, and not to a ladder. */
+  readonly isMidpoint: boolean;
+  /** So many of the accounts are the auction's. */
+  readonly ofAuction: number;
+  readonly owners: number;
+  /** The price falls by so many percent, within so many seconds. */
+  readonly drop: { readonly percent: number; readonly seconds: number };
+}
 
 export interface PrivateMarginSummary {
   readonly deals: number;

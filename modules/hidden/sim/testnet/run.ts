@@ -3,7 +3,7 @@
 import type { ModuleContext, ModuleRun } from "../../../../testnet/module_testnet.ts";
 import { assert } from "../../../../types/assert.ts";
 import { startAuction } from "./auction.ts";
-import type { HiddenSettings } from "./index.ts";
+import type { HiddenSettings } from "./margin.ts";
 import { startMargin } from "./margin.ts";
 import { createTraffic } from "./wallets.ts";
 

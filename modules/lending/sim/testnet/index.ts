@@ -3,12 +3,7 @@
 import type { ModuleTestnet } from "../../../../testnet/module_testnet.ts";
 import { FEE_ASSET } from "../../../../testnet/parameters.ts";
 import { LENDERS_MAX, lendersOf } from "../../../oracles/sim/testnet/options.ts";
-
-export interface LendingSettings {
-  readonly lenders: number;
-  /** The asset that serves as collateral. */
-  readonly asset: number;
-}
+import type { LendingSettings } from "./run.ts";
 
 export const testnet: ModuleTestnet<LendingSettings> = {
   options: {

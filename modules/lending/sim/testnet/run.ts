@@ -8,18 +8,23 @@ import type { ModuleClient } from "../../../../client/modules/interface.ts";
 import { CommandFailure } from "../../../../node/command/failure.ts";
 import { loadBlsSuite } from "../../../../node/machine/bls_suite.ts";
 import type { ModuleContext, ModuleReport, ModuleRun } from "../../../../testnet/module_testnet.ts";
+import { UNIT } from "../../../../testnet/modules/market_parameters.ts";
+import { createSenders, readValue, type Senders } from "../../../../testnet/modules/senders.ts";
 import { operatorOf } from "../../../../testnet/network_files.ts";
 import { FEE_ASSET } from "../../../../testnet/parameters.ts";
 import { assert } from "../../../../types/assert.ts";
 import { moduleAccountOf } from "../../../../types/modules/table_layout.ts";
 import { margin } from "../../../margin/api.ts";
 import { entriesOf, findImbalance } from "../../../margin/sim/testnet/conserved.ts";
-import { UNIT } from "../../../../testnet/modules/market_parameters.ts";
 import { oracles } from "../../../oracles/api.ts";
 import type { FeedsRun, RunningFeed } from "../../../oracles/sim/testnet/run.ts";
-import { createSenders, readValue, type Senders } from "../../../../testnet/modules/senders.ts";
 import { lending } from "../../api.ts";
-import type { LendingSettings } from "./index.ts";
+
+export interface LendingSettings {
+  readonly lenders: number;
+  /** The asset that serves as collateral. */
+  readonly asset: number;
+}
 
 export interface LendingSummary {
   /** In units of the quote asset: what debtors paid, what forced sales brought, and what the lenders paid for seized collateral. */

@@ -1,8 +1,8 @@
 /** Checks MC1, MC4 and MC5 on a running chain, from the module's tables as a validator reports them, and from its proven balance. */
 
 import type { ModuleClient, TableClient, TablePage } from "../../../../client/modules/interface.ts";
-import type { TableApi } from "../../../../types/modules/declaration.ts";
 import { readValue } from "../../../../testnet/modules/senders.ts";
+import type { TableApi } from "../../../../types/modules/declaration.ts";
 import type { margin } from "../../api.ts";
 
 type Reader = Pick<ModuleClient<typeof margin>, "accounts" | "positions" | "marks" | "listings" | "pools" | "health">;

@@ -4,10 +4,10 @@
 import { placeOrder, quoteLayer } from "../../../../client/market_operations.ts";
 import type { Client } from "../../../../client/modules/client.ts";
 import type { ModuleClient } from "../../../../client/modules/interface.ts";
-import { FEE_ASSET } from "../../../../testnet/parameters.ts";
-import type { Operation } from "../../../../types/transactions/transaction.ts";
 import { UNIT } from "../../../../testnet/modules/market_parameters.ts";
 import type { Senders } from "../../../../testnet/modules/senders.ts";
+import { FEE_ASSET } from "../../../../testnet/parameters.ts";
+import type { Operation } from "../../../../types/transactions/transaction.ts";
 import type { margin } from "../../api.ts";
 import { WHOLE_SHARE_PPM } from "../../wire/contracts.ts";
 import { ACTS_KEPT_MAX, type Act } from "./delays.ts";

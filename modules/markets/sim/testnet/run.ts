@@ -4,12 +4,12 @@ import { createRpc } from "../../../../client/rpc.ts";
 import { loadSealingSuite } from "../../../../node/machine/sealing_suite.ts";
 import { createTrustOf } from "../../../../testnet/chain_trust.ts";
 import type { ModuleContext, ModuleRun } from "../../../../testnet/module_testnet.ts";
+import { baseAssetOf } from "../../../../testnet/modules/market_parameters.ts";
 import { FEE_ASSET } from "../../../../testnet/parameters.ts";
 import { waitForSealingKey } from "../../../../testnet/sealed_traffic.ts";
 import { isConserved } from "./conserved.ts";
 import { DUST_SUBACCOUNTS } from "./dust.ts";
 import type { MarketSettings } from "./options.ts";
-import { baseAssetOf } from "../../../../testnet/modules/market_parameters.ts";
 import type { MarketsSummary } from "./tally.ts";
 import { createMarketTraffic, openMarkets } from "./traffic.ts";
 

@@ -1,9 +1,9 @@
 /** Counts the traders' results from one validator's events: successful quotes, fills, and the latency of orders and transfers. */
 
 import type { ChainEvent } from "../../../../client/events.ts";
+import { TICK_VALUE, UNIT } from "../../../../testnet/modules/market_parameters.ts";
 import { createBoundedMap } from "../../../../types/collections/bounded_map.ts";
 import type { TransactionHash } from "../../../../types/ids.ts";
-import { TICK_VALUE, UNIT } from "../../../../testnet/modules/market_parameters.ts";
 
 export interface MarketsSummary {
   /** Two-sided quotes that executed successfully. */

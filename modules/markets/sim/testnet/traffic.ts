@@ -22,6 +22,7 @@ import { chainIdOf } from "../../../../crypto/hashes.ts";
 import { CommandFailure } from "../../../../node/command/failure.ts";
 import type { LoadTarget } from "../../../../testnet/load.ts";
 import { lightPauseMs } from "../../../../testnet/modules/light_pace.ts";
+import { baseAssetOf, DEPOSIT, FIRST_PRICE, LOT, TICK_VALUE, UNIT } from "../../../../testnet/modules/market_parameters.ts";
 import { type NetworkFiles, operatorOf } from "../../../../testnet/network_files.ts";
 import { offerOf } from "../../../../testnet/offers.ts";
 import { FEE_ASSET } from "../../../../testnet/parameters.ts";
@@ -35,7 +36,6 @@ import type { SealingKey } from "../../../../types/sealing/sealing.ts";
 import type { Operation } from "../../../../types/transactions/transaction.ts";
 import { DUST_OPENING, dustFor } from "./dust.ts";
 import { createIncidents, type Incidents } from "./incidents.ts";
-import { baseAssetOf, DEPOSIT, FIRST_PRICE, LOT, TICK_VALUE, UNIT } from "../../../../testnet/modules/market_parameters.ts";
 import { createRandomWalk } from "./random_walk.ts";
 import { createMarketTally, type MarketTally, type Sent } from "./tally.ts";
 

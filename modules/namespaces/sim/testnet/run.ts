@@ -8,7 +8,12 @@ import { createSenders, readValue, type Senders } from "../../../../testnet/modu
 import { ANYBODY, namespaces } from "../../api.ts";
 import { type NamespaceClient, type NamespaceFollowOptions, namespace } from "../../client/index.ts";
 import { BundleTally } from "../bundle_tally.ts";
-import type { NamespaceSettings } from "./index.ts";
+
+export interface NamespaceSettings {
+  readonly count: number;
+  /** In each second, for all namespaces together. */
+  readonly entries: number;
+}
 
 export interface NamespacesSummary {
   /** What the followers have verified. */

@@ -3,14 +3,14 @@
 import { openSubaccount } from "../../../../client/market_operations.ts";
 import { CommandFailure } from "../../../../node/command/failure.ts";
 import type { ModuleContext, ModuleReport, ModuleRun } from "../../../../testnet/module_testnet.ts";
+import { UNIT } from "../../../../testnet/modules/market_parameters.ts";
+import { createSenders, eventsSince, readValue, type Senders } from "../../../../testnet/modules/senders.ts";
 import { operatorOf } from "../../../../testnet/network_files.ts";
 import { FEE_ASSET } from "../../../../testnet/parameters.ts";
 import { assert } from "../../../../types/assert.ts";
 import { margin } from "../../../margin/api.ts";
-import { UNIT } from "../../../../testnet/modules/market_parameters.ts";
 import { oracles } from "../../../oracles/api.ts";
 import type { FeedsRun } from "../../../oracles/sim/testnet/run.ts";
-import { createSenders, eventsSince, readValue, type Senders } from "../../../../testnet/modules/senders.ts";
 import { options } from "../../api.ts";
 import { encodeStrikes } from "../../wire/series.ts";
 import { DEPOSIT_UNITS, listingsOf, ROUND_MS, type SeriesSettings, VAULT_UNITS } from "./parameters.ts";

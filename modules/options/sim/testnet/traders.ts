@@ -3,12 +3,12 @@
 import { placeOrder, quoteLayer } from "../../../../client/market_operations.ts";
 import type { Client } from "../../../../client/modules/client.ts";
 import type { ModuleClient } from "../../../../client/modules/interface.ts";
+import { pause } from "../../../../node/command/pause.ts";
 import { lightPauseMs } from "../../../../testnet/modules/light_pace.ts";
 import { UNIT } from "../../../../testnet/modules/market_parameters.ts";
-import { untilPhase } from "../../../oracles/commands/reporting.ts";
-import { pause } from "../../../../node/command/pause.ts";
-import type { FeedsRun, RunningFeed } from "../../../oracles/sim/testnet/run.ts";
 import type { Senders } from "../../../../testnet/modules/senders.ts";
+import { untilPhase } from "../../../oracles/commands/reporting.ts";
+import type { FeedsRun, RunningFeed } from "../../../oracles/sim/testnet/run.ts";
 import { options } from "../../api.ts";
 import type { Output } from "../../client/views.ts";
 import { price } from "../../wire/black.ts";

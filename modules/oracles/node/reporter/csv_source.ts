@@ -1,8 +1,8 @@
 /** A source that replays columns of a price file, from the moment it starts. */
 
-import { type PricePoint, pointAt } from "../../prices/price_table.ts";
 import { pause } from "../../../../node/command/pause.ts";
-import { type Source } from "./source.ts";
+import { type PricePoint, pointAt } from "../../prices/price_table.ts";
+import type { Source } from "./source.ts";
 
 export interface CsvOptions {
   /** By the symbol of the feed. */

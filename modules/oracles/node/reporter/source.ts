@@ -1,9 +1,9 @@
 /** What all sources of a reporter share. X89: a source that fails is asked again after a growing pause, and what it reports about a
  *  failure is our own text, never its address or response. */
 
-import { pause } from "../../../../node/command/pause.ts";
 import { gunzipSync } from "node:zlib";
 import { systemCodeOf } from "../../../../node/command/failure.ts";
+import { pause } from "../../../../node/command/pause.ts";
 import { withHttpZone } from "../../../../types/rpc/http_date.ts";
 import type { OptionQuote } from "./option_board.ts";
 import type { Observed } from "./quote.ts";

@@ -4,6 +4,7 @@ import type { Client } from "../../../../client/modules/client.ts";
 import type { ModuleClient } from "../../../../client/modules/interface.ts";
 import { CommandFailure } from "../../../../node/command/failure.ts";
 import type { ModuleContext, ModuleReport, ModuleRun } from "../../../../testnet/module_testnet.ts";
+import { createSenders, eventsSince, quantileOf, readValue, type Senders } from "../../../../testnet/modules/senders.ts";
 import { operatorOf } from "../../../../testnet/network_files.ts";
 import { oracles } from "../../api.ts";
 import { untilPhase } from "../../commands/reporting.ts";
@@ -11,7 +12,6 @@ import { readPriceFile } from "../../node/price_file.ts";
 import { encodePrices, encodeReporters, JUMP_PPM_DEFAULT, PRICE_LIMIT } from "../../wire/feeds.ts";
 import type { FeedSettings } from "./options.ts";
 import { type PricePath, replayedFeeds, walkingFeeds } from "./price_paths.ts";
-import { createSenders, eventsSince, quantileOf, readValue, type Senders } from "../../../../testnet/modules/senders.ts";
 
 export interface OraclesSummary {
   /** The share of all feeds and seconds with a valid index. A second without a block has none. */

@@ -1,5 +1,6 @@
 /** The feeds of a venue file on a testnet. Its reporters run the real program, on mock sources in place of those that the file names. */
 
+import { pause } from "../../../../node/command/pause.ts";
 import { detailsOf, type Venue } from "../../../../node/venue_file/venue.ts";
 import type { VenueContext, VenueTraffic } from "../../../../testnet/venue/traffic.ts";
 import { oracles as declaration } from "../../api.ts";
@@ -8,8 +9,7 @@ import { runReporter, sendReports } from "../../commands/reporting.ts";
 import { section } from "../../commands/venue_section.ts";
 import type { ReporterConfig } from "../../node/reporter/config.ts";
 import { FROZEN_DEFAULT } from "../../node/reporter/price_board.ts";
-import { pause } from "../../../../node/command/pause.ts";
-import { type Source } from "../../node/reporter/source.ts";
+import type { Source } from "../../node/reporter/source.ts";
 
 /** Where a price starts if the file does not say, in steps of its last decimal. */
 const STEPS_DEFAULT = 100_000;

@@ -1,8 +1,8 @@
 /** VM14: deploys compile bombs, endless loops and mutated vaults on a testnet, and keeps calling them with all the fuel that a call may have. */
 
 import type { Client } from "../../../../client/modules/client.ts";
-import type { Operation } from "../../../../types/transactions/transaction.ts";
 import type { Senders } from "../../../../testnet/modules/senders.ts";
+import type { Operation } from "../../../../types/transactions/transaction.ts";
 import { programs } from "../../api.ts";
 import { exampleCode } from "../../examples/index.ts";
 import { assemble } from "../../vm/assembler.ts";

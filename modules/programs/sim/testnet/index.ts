@@ -3,11 +3,7 @@
 import { usageFailure } from "../../../../node/command/failure.ts";
 import { integerOf } from "../../../../node/command/options.ts";
 import type { ModuleTestnet } from "../../../../testnet/module_testnet.ts";
-
-export interface ProgramSettings {
-  readonly perSecond: number;
-  readonly isHostile: boolean;
-}
+import type { ProgramSettings } from "./run.ts";
 
 const PER_SECOND_MAX = 5_000;
 /** MK12: a block takes one waiting transaction of a sender, so the calls come from several. One more account is the attacker's. */

@@ -4,12 +4,12 @@ import type { Client } from "../../../../client/modules/client.ts";
 import type { ModuleClient, TableClient } from "../../../../client/modules/interface.ts";
 import { CommandFailure, messageOf } from "../../../../node/command/failure.ts";
 import type { ModuleContext, ModuleReport, ModuleRun } from "../../../../testnet/module_testnet.ts";
+import { createSenders, eventsSince, readValue, type Senders } from "../../../../testnet/modules/senders.ts";
 import { retryAfterStandstill } from "../../../../testnet/running_time.ts";
 import { concatBytes } from "../../../../types/bytes.ts";
 import type { AccountId } from "../../../../types/ids.ts";
 import { moduleAccountOf } from "../../../../types/modules/table_layout.ts";
 import { t } from "../../../../types/schema/index.ts";
-import { createSenders, eventsSince, readValue, type Senders } from "../../../../testnet/modules/senders.ts";
 import { programs } from "../../api.ts";
 import { type ProgramClient, program } from "../../client/index.ts";
 import { programIdOf } from "../../crypto/program_ids.ts";
@@ -17,7 +17,11 @@ import { exampleCode } from "../../examples/index.ts";
 import { callOf } from "../operations.ts";
 import { scriptCode, steps } from "../script.ts";
 import { type HostileSummary, startAttacker } from "./attackers.ts";
-import type { ProgramSettings } from "./index.ts";
+
+export interface ProgramSettings {
+  readonly perSecond: number;
+  readonly isHostile: boolean;
+}
 
 export interface ProgramsSummary {
   /** Calls of the vault that have succeeded. */

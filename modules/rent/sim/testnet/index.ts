@@ -4,10 +4,7 @@ import { usageFailure } from "../../../../node/command/failure.ts";
 import { integerOf, type OptionValues } from "../../../../node/command/options.ts";
 import type { ModuleTestnet } from "../../../../testnet/module_testnet.ts";
 import { DAY_MS, DAY_MS_MIN } from "../../../../types/rent/leaf.ts";
-
-export interface DormantSettings {
-  readonly dormant: number;
-}
+import type { DormantSettings } from "./run.ts";
 
 const DORMANT_MAX = 1_000_000;
 /** A measured run waits 180 days before it begins. */

@@ -10,14 +10,17 @@ import { ed25519PublicKeyOf } from "../../../../crypto/ed25519_sodium.ts";
 import { CommandFailure } from "../../../../node/command/failure.ts";
 import { loadBlsSuite } from "../../../../node/machine/bls_suite.ts";
 import type { ModuleContext, ModuleReport, ModuleRun } from "../../../../testnet/module_testnet.ts";
+import { createSenders, type Senders } from "../../../../testnet/modules/senders.ts";
 import type { FundedAccount } from "../../../../testnet/transactions.ts";
 import { toHex } from "../../../../types/bytes.ts";
 import { PRICE_MULTIPLE_MAX } from "../../../../types/fees/prices.ts";
 import type { AccountId } from "../../../../types/ids.ts";
 import { COLD_ACCOUNT, LEASE_DAYS } from "../../../../types/rent/leaf.ts";
-import { createSenders, type Senders } from "../../../../testnet/modules/senders.ts";
 import { FIRST_MEMORY, runRound } from "../../commands/keeper/keeper.ts";
-import type { DormantSettings } from "./index.ts";
+
+export interface DormantSettings {
+  readonly dormant: number;
+}
 
 export interface ColdSummary {
   readonly evicted: number;

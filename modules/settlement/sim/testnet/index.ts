@@ -3,12 +3,7 @@
 import { usageFailure } from "../../../../node/command/failure.ts";
 import { integerOf } from "../../../../node/command/options.ts";
 import type { ModuleTestnet } from "../../../../testnet/module_testnet.ts";
-
-export interface SettlementSettings {
-  /** In each second. */
-  readonly offers: number;
-  readonly dividends: number;
-}
+import type { SettlementSettings } from "./run.ts";
 
 const OFFERS_MAX = 2_000;
 const DIVIDENDS_MAX = 10_000;

@@ -4,13 +4,18 @@ import { admitAsset, deposit, openSubaccount } from "../../../../client/market_o
 import type { Client } from "../../../../client/modules/client.ts";
 import type { ModuleClient } from "../../../../client/modules/interface.ts";
 import type { ModuleContext, ModuleReport, ModuleRun } from "../../../../testnet/module_testnet.ts";
+import { UNIT } from "../../../../testnet/modules/market_parameters.ts";
+import { createSenders, eventsSince, readValue, type Senders } from "../../../../testnet/modules/senders.ts";
 import { operatorOf } from "../../../../testnet/network_files.ts";
 import { FEE_ASSET } from "../../../../testnet/parameters.ts";
 import type { AccountId } from "../../../../types/ids.ts";
-import { UNIT } from "../../../../testnet/modules/market_parameters.ts";
-import { createSenders, eventsSince, readValue, type Senders } from "../../../../testnet/modules/senders.ts";
 import { settlement } from "../../api.ts";
-import type { SettlementSettings } from "./index.ts";
+
+export interface SettlementSettings {
+  /** In each second. */
+  readonly offers: number;
+  readonly dividends: number;
+}
 
 export interface SettlementSummary {
   readonly swapped: number;

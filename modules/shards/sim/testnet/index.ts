@@ -4,11 +4,7 @@ import { usageFailure } from "../../../../node/command/failure.ts";
 import { integerOf } from "../../../../node/command/options.ts";
 import type { ModuleTestnet } from "../../../../testnet/module_testnet.ts";
 import { SHARDS_MAX } from "../../../../types/shards/limits.ts";
-
-export interface ShardsSettings {
-  readonly count: number;
-  readonly hasHotMarket: boolean;
-}
+import type { ShardsSettings } from "./run.ts";
 
 const MAKERS = 8;
 /** A minute of the forecast passes in 1.5 s. */

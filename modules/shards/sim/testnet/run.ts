@@ -5,19 +5,23 @@ import type { Client } from "../../../../client/modules/client.ts";
 import { createRpc } from "../../../../client/rpc.ts";
 import { shards } from "../../../../client/shards/index.ts";
 import type { ModuleContext, ModuleReport, ModuleRun } from "../../../../testnet/module_testnet.ts";
+import { baseAssetOf, DEPOSIT, LOT, TICK_VALUE, UNIT } from "../../../../testnet/modules/market_parameters.ts";
+import { createSenders, type Senders } from "../../../../testnet/modules/senders.ts";
 import { operatorOf } from "../../../../testnet/network_files.ts";
 import { FEE_ASSET } from "../../../../testnet/parameters.ts";
 import type { AccountId } from "../../../../types/ids.ts";
 import { HUB } from "../../../../types/shards/limits.ts";
 import { shardsRoute } from "../../../../types/shards/routes.ts";
-import { baseAssetOf, DEPOSIT, LOT, TICK_VALUE, UNIT } from "../../../../testnet/modules/market_parameters.ts";
-import { createSenders, type Senders } from "../../../../testnet/modules/senders.ts";
 import { shards as api } from "../../api.ts";
 import { runPlanner } from "../../commands/planner.ts";
 import { PLANNER_DEFAULTS } from "../../planner/decide.ts";
 import { countLostOrders, moneyOf } from "./audit.ts";
-import type { ShardsSettings } from "./index.ts";
 import { type MakerTally, restingOrder, startMaker } from "./maker.ts";
+
+export interface ShardsSettings {
+  readonly count: number;
+  readonly hasHotMarket: boolean;
+}
 
 export interface ShardsSummary {
   readonly moves: number;

@@ -7,19 +7,23 @@ import { join } from "node:path";
 import { type Client, createClient } from "../../../../client/modules/client.ts";
 import { openAccount, transfer } from "../../../../client/operations.ts";
 import { CommandFailure, messageOf } from "../../../../node/command/failure.ts";
+import { pause } from "../../../../node/command/pause.ts";
 import { loadBlsSuite } from "../../../../node/machine/bls_suite.ts";
 import type { ModuleContext, ModuleReport, ModuleRun } from "../../../../testnet/module_testnet.ts";
 import { lightPauseMs } from "../../../../testnet/modules/light_pace.ts";
+import { createSenders, type Senders } from "../../../../testnet/modules/senders.ts";
 import { deriveAccounts } from "../../../../testnet/network_files.ts";
 import { FEE_ASSET, PREFUNDED_AMOUNT } from "../../../../testnet/parameters.ts";
 import type { FundedAccount } from "../../../../testnet/transactions.ts";
-import { pause } from "../../../../node/command/pause.ts";
-import { createSenders, type Senders } from "../../../../testnet/modules/senders.ts";
 import { statements as api } from "../../api.ts";
 import { statements } from "../../client/index.ts";
 import { reconcile } from "../../commands/agent/agent.ts";
 import { batchesOf, coverageOf, csvOf, type PlantedBooks, plantBreaks, tally } from "../planted_breaks.ts";
-import type { ReconcileSettings } from "./index.ts";
+
+export interface ReconcileSettings {
+  readonly count: number;
+  readonly breaks: number;
+}
 
 const BATCH = 250;
 const OWNER_FUNDS = PREFUNDED_AMOUNT / 100n;

@@ -5,13 +5,7 @@ import { integerOf } from "../../../../node/command/options.ts";
 import type { ModuleTestnet } from "../../../../testnet/module_testnet.ts";
 import { findLibrary, INSTALL_O1JS, requireLibrary } from "../../node/kimchi/library.ts";
 import { SHAPES, type ShapeName } from "../../wire/shapes.ts";
-
-export interface PrivateSettings {
-  /** In each proof. */
-  readonly transfers: number;
-  readonly shape: ShapeName;
-  readonly killsOperator: boolean;
-}
+import type { PrivateSettings } from "./run.ts";
 
 const capacityOf = (shape: ShapeName): number => SHAPES[shape].places * SHAPES[shape].transfers;
 const OWNERS_MIN = 4;

@@ -8,18 +8,25 @@ import { join } from "node:path";
 import { createClient } from "../../../../client/modules/client.ts";
 import { createEd25519Signer } from "../../../../crypto/ed25519_sodium.ts";
 import { messageOf } from "../../../../node/command/failure.ts";
+import { pause } from "../../../../node/command/pause.ts";
 import { loadBlsSuite } from "../../../../node/machine/bls_suite.ts";
 import type { ModuleContext, ModuleReport, ModuleRun } from "../../../../testnet/module_testnet.ts";
+import { quantileOf, readValue } from "../../../../testnet/modules/senders.ts";
 import { operatorOf } from "../../../../testnet/network_files.ts";
 import { FEE_ASSET } from "../../../../testnet/parameters.ts";
 import type { FundedAccount } from "../../../../testnet/transactions.ts";
-import { pause } from "../../../../node/command/pause.ts";
-import { quantileOf, readValue } from "../../../../testnet/modules/senders.ts";
 import { validity, validityV1 } from "../../api.ts";
 import { privateTransfers } from "../../client/index.ts";
+import type { ShapeName } from "../../wire/shapes.ts";
 import { SHAPES } from "../../wire/shapes.ts";
-import type { PrivateSettings } from "./index.ts";
 import { type OperatorProcess, startOperatorProcess } from "./operator_process.ts";
+
+export interface PrivateSettings {
+  /** In each proof. */
+  readonly transfers: number;
+  readonly shape: ShapeName;
+  readonly killsOperator: boolean;
+}
 
 export interface ValiditySummary {
   /** Settled. */
