@@ -8,9 +8,12 @@ import type { Durations, Gate } from "./durations.ts";
 /** Prefixes of the files that the long gate runs on Deno: disk, sockets, processes, native addons, WebAssembly, and results that must be
  *  equal on both runtimes. */
 export const ON_DENO: readonly string[] = [
+  "modules/hidden/test/range_proof.test.ts",
+  "modules/hidden/test/statements.test.ts",
   "modules/programs/test/hostile.test.ts",
   "modules/programs/test/specification.test.ts",
   "modules/programs/test/vm.test.ts",
+  "test/cli/install.test.ts",
   "test/client/order_link",
   "test/conformance/",
   "test/crypto/",
@@ -26,7 +29,6 @@ export const ON_DENO: readonly string[] = [
   "test/p2p/two_nodes.test.ts",
   "test/p2p/web_sockets.test.ts",
   "test/released/store.test.ts",
-  "test/cli/install.test.ts",
   "test/simulator/modules/determinism.test.ts",
   "test/simulator/mutants/mutants.test.ts",
   "test/simulator/run.test.ts",
