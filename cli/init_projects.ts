@@ -45,7 +45,7 @@ export const BOTS: Project = {
   examples: { "market_maker.ts": "market_maker.ts", "backstop.ts": "backstop.ts", "bot.ts": "bot.ts" },
   scripts: {
     check: "tsc",
-    testnet: "sealstone testnet up --perps 1",
+    testnet: "sealstone testnet up --workload margin:perps=1",
     maker: "node market_maker.ts --from 20 --deposit 100000",
     backstop: "node backstop.ts --from 21 --deposit 100000",
   },

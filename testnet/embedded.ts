@@ -39,8 +39,8 @@ export interface EmbeddedOptions {
   readonly builders?: number | undefined;
   /** Transactions per second that the testnet itself submits. Defaults to 0. */
   readonly load?: number | undefined;
-  /** Light traffic of every module that can share a chain. */
-  readonly workload?: "all" | undefined;
+  /** One or several workloads as `--workload` takes them, such as "markets:count=2". "all" is light traffic of every module. */
+  readonly workload?: string | readonly string[] | undefined;
   readonly runtime?: RuntimeChoice | undefined;
   /** The file of your own application, as a path or a file URL. A relative path starts at the working directory. "null" only orders
    *  opaque bytes, and has no accounts. */
@@ -201,7 +201,11 @@ function controlsOf({ testnet: { perform } }: HostedTestnet, { validators }: Hos
 /** Reads the options as `up` reads its flags. Throws CommandFailure "usage". */
 export function embeddedPlanOf({ onProgress: _, ...options }: EmbeddedOptions, modules: readonly TestnetModule[]): HostPlan {
   const table = upOptionsOf(modules);
-  const values: Record<string, string | boolean> = { name: `embedded-${process.pid}-${++started}`, port: "0", load: "0" };
+  const values: Record<string, string | boolean | readonly string[]> = {
+    name: `embedded-${process.pid}-${++started}`,
+    port: "0",
+    load: "0",
+  };
   const flags = new Map(Object.keys(table).flatMap((flag) => (flag.startsWith("no-") ? [] : [[camelCaseOf(flag), flag] as const])));
   for (const [name, value] of Object.entries(options)) {
     if (value === undefined) continue;
@@ -210,7 +214,8 @@ export function embeddedPlanOf({ onProgress: _, ...options }: EmbeddedOptions, m
       const known = [...flags.keys()];
       throw usageFailure(`startTestnet has no option "${name}"${meantHint(name, known)}; it takes ${known.join(", ")}`);
     }
-    if (table[flag]?.type === "string") values[flag] = textOf(name, value);
+    if (table[flag]?.multiple === true) values[flag] = [value].flat().map(String);
+    else if (table[flag]?.type === "string") values[flag] = textOf(name, value);
     else if (typeof value === "boolean") values[value ? flag : `no-${flag}`] = true;
     else throw usageFailure(`${name} must be true or false`);
   }

@@ -1,7 +1,6 @@
 /** What a module adds to a testnet: command-line options, traffic on real validators, and a check at the end of a run.
  *  TN19 The testnet imports no module. It receives the list as an argument, and a module's options decide whether its traffic runs. */
 
-import type { OptionTable } from "../node/command/options.ts";
 import type { VenueModuleEntry } from "../node/venue_file/venue.ts";
 import { assert } from "../types/assert.ts";
 import type { AccountId } from "../types/ids.ts";
@@ -10,7 +9,8 @@ import type { AcrossHooks } from "./chaos/across.ts";
 import type { ClusterGroup } from "./clusters/group.ts";
 import type { ClustersChoice } from "./clusters/options.ts";
 import type { KeptNetwork } from "./directory.ts";
-import { FLOOD_NAME, FLOOD_OPTIONS, planFlood } from "./flood/options.ts";
+import { FLOOD_NAME, planFlood } from "./flood/options.ts";
+import type { WorkloadOptions } from "./modules/workload_keys.ts";
 import type { NetworkFiles } from "./network_files.ts";
 import type { FundedAccount } from "./transactions.ts";
 import type { VenueTraffic } from "./venue/traffic.ts";
@@ -18,10 +18,12 @@ import type { VenueTraffic } from "./venue/traffic.ts";
 /** The export of a module's `sim/testnet/index.ts`. That file loads before the first block, so it imports its traffic lazily. It may
  *  export any part of this, such as `parameters` alone. */
 export interface ModuleTestnet<Settings = unknown> extends AcrossHooks {
-  /** Options of `testnet` and `testnet up`. */
-  readonly options: OptionTable;
-  /** An example for `testnet --help`. */
-  readonly help: { readonly example: string };
+  /** TN39: the keys of its workload. The first one switches the traffic on. */
+  readonly options: WorkloadOptions;
+  /** One sentence for `testnet workloads`. */
+  readonly about: string;
+  /** Whether the traffic runs without its first option. `--workload NAME` then does not give that option its default. */
+  isStarted?(values: Readonly<Record<string, unknown>>, network: PlannedNetwork): boolean;
   /** Defaults for the parameters that `--parameters` leaves out. Without them, values are drawn from the field types. */
   readonly parameters?: Values;
   /** In place of `parameters`, where they name the account that runs the venue. */
@@ -156,10 +158,6 @@ export function loadTestnetModules(entries: readonly TestnetModuleEntry[]): Prom
       api,
     })),
   );
-}
-
-export function moduleOptionsOf(modules: readonly TestnetModule[]): OptionTable {
-  return { ...Object.fromEntries(modules.flatMap(({ options = {} }) => Object.entries(options))), ...FLOOD_OPTIONS };
 }
 
 /** The plans of the modules whose traffic the options ask for. Throws CommandFailure "usage". */

@@ -3,16 +3,17 @@
 import { durationOf } from "../node/command/duration.ts";
 import { CommandFailure } from "../node/command/failure.ts";
 import { FINALITY_OPTION, type FinalityChoice, finalityChoiceOf } from "../node/command/finality_option.ts";
-import { choiceOf, helpOf, integerOf, type OptionValues, readOptions } from "../node/command/options.ts";
+import { choiceOf, integerOf, type OptionValues, readOptions } from "../node/command/options.ts";
 import { REVISION_OPTION, type RevisionChoice, revisionChoiceOf } from "../node/command/revision_option.ts";
 import type { RuntimeChoice } from "../node/command/runtimes.ts";
 import { applicationChoiceOf } from "../node/modules/application_option.ts";
 import { clusterFolderOf, keptClustersIn } from "./clusters/directory.ts";
 import { CLUSTERS_OPTION, type ClustersChoice, clustersOf } from "./clusters/options.ts";
 import { type KeptNetwork, keptNetworkIn } from "./directory.ts";
-import { type ModulePlan, moduleOptionsOf, type TestnetModule } from "./module_testnet.ts";
+import type { ModulePlan, TestnetModule } from "./module_testnet.ts";
 import { activatedOf, type GivenParameters, givenParametersOf, MODULE_OPTION } from "./modules/activation.ts";
 import { planTraffic, WORKLOAD_OPTION, type Workload } from "./modules/workload.ts";
+import { moduleOptionsOf, namingKeys } from "./modules/workload_keys.ts";
 import type { ApplicationName } from "./network_files.ts";
 import { RECEIPTS_OPTIONS, receiptsOf } from "./receipts_option.ts";
 import { SIGNATURES_OPTION, type SignaturesChoice, signaturesOf } from "./signatures_option.ts";
@@ -76,24 +77,29 @@ const RUN_LENGTH = { name: "--duration", plainUnit: "s", minMs: 1_000, maxMs: 7 
 /** Fewer than four validators have no quorum without one of them. */
 const KILL_ONE_VALIDATORS_MIN = 4;
 
+export const HELP_OPTIONS = {
+  help: { type: "boolean", short: "h", about: "show this help" },
+  "help-all": { type: "boolean", about: "also show what is rarely needed" },
+} as const;
+
 const TRAFFIC_OPTIONS = {
-  validators: { type: "string", value: "N", about: `validators, 1 to ${TESTNET_VALIDATORS_MAX} (4)` },
+  validators: { type: "string", value: "N", about: `the number of validators, 1 to ${TESTNET_VALIDATORS_MAX} (default: 4)` },
   ...CLUSTERS_OPTION,
-  load: { type: "string", value: "N", about: "transactions per second to submit; 0 for none (20)" },
+  load: { type: "string", value: "N", about: "transfers per second (default: 20, or 0 with a workload)" },
   sealed: {
     type: "string",
     value: "N",
-    about: `sealed transactions per second to submit beside the load, up to ${SEALED_MAX}; 0 for none (0); begins when the validators have made their sealing key`,
+    about: `sealed transactions per second to submit beside the load, up to ${SEALED_MAX}; they start after distributed key generation (default: 0)`,
   },
   builders: {
     type: "string",
     value: "N",
-    about: `builders that bid for blocks, up to ${BUILDERS_MAX}; 0 for none (0). They are registered with a bond`,
+    about: `registered builders that bid for blocks, up to ${BUILDERS_MAX} (default: 0)`,
   },
   bundles: {
     type: "string",
     value: "N",
-    about: "private bundles per second for the builders (one for every ten transactions of the load); needs --builders",
+    about: "private bundles per second for the builders; needs --builders (default: a tenth of the load)",
   },
 } as const;
 
@@ -102,7 +108,7 @@ const RUN_OPTIONS = {
   ...SIGNATURES_OPTION,
   ...FINALITY_OPTION,
   ...REVISION_OPTION,
-  "operations-per-transaction": { type: "string", value: "N", about: `transfers under one signature, 1 to ${OPERATIONS_MAX} (1)` },
+  "operations-per-transaction": { type: "string", value: "N", about: `transfers under one signature, 1 to ${OPERATIONS_MAX} (default: 1)` },
   application: {
     type: "string",
     value: "ledger|null|FILE",
@@ -112,33 +118,33 @@ const RUN_OPTIONS = {
   "payload-bytes": {
     type: "string",
     value: "N",
-    about: `bytes of one transaction of the null application, ${PAYLOAD_BYTES_MIN} to ${PAYLOAD_BYTES_MAX} (512)`,
+    about: `bytes of one transaction of the null application, ${PAYLOAD_BYTES_MIN} to ${PAYLOAD_BYTES_MAX} (default: 512)`,
   },
   duration: {
     type: "string",
     value: "T",
-    about: "how long to run after the first final block, such as 90s or 5m; a plain number is seconds (until Ctrl-C)",
+    about: "how long to run, such as 90, 90s or 5m (default: until Ctrl-C)",
   },
   runtime: {
     type: "string",
     value: "node|deno|mixed",
-    about: "what runs the validators; mixed alternates (the runtime of this command)",
+    about: "what runs the validators; mixed alternates (default: the runtime of this command)",
   },
-  "kill-one": { type: "boolean", about: "kill a validator a third into the run, restart it at two thirds; needs --duration" },
+  "kill-one": { type: "boolean", about: "kill a validator after a third of --duration, and restart it after two thirds" },
   "no-bids": {
     type: "boolean",
-    about: "validators take no bids: what two more full nodes cost, without what they build; needs --builders",
+    about: "validators ignore bids, so that builders only follow the chain; needs --builders",
   },
   "kill-builders": { type: "boolean", about: "kill all builders half-way; needs --duration and --builders" },
-  json: { type: "boolean", about: "events as JSON lines on stdout, the summary last; text for people on stderr" },
-  keep: { type: "boolean", about: "leave keys, stores and logs behind and say where" },
+  json: { type: "boolean", about: "print events and the summary as JSON lines, and text on stderr" },
+  keep: { type: "boolean", about: "keep the keys, stores and logs, and print their directory" },
   data: {
     type: "string",
     value: "DIR",
     about:
-      "use this directory, new or empty (a temporary one); or go on with the network that --keep left there: same keys, chain and accounts, and its validators, builders and application where these options are left out",
+      "a new or empty directory, or one that --keep left, whose chain then resumes with its keys, accounts, validators, builders and application (default: a temporary one)",
   },
-  help: { type: "boolean", short: "h", about: "this text" },
+  ...HELP_OPTIONS,
 } as const;
 
 export const testnetOptionsOf = (modules: readonly TestnetModule[]) => ({
@@ -148,27 +154,14 @@ export const testnetOptionsOf = (modules: readonly TestnetModule[]) => ({
   ...RUN_OPTIONS,
 });
 
-export const usageOf = (modules: readonly TestnetModule[]): string =>
-  helpOf(testnetOptionsOf(modules), {
-    usage: "sealstone testnet [options]",
-    about:
-      "Starts real validator processes on this machine, submits signed transactions, checks that all agree, cleans up.\n" +
-      "To keep a testnet running and cut links, kill or delay validators from any terminal: sealstone testnet up --help\n" +
-      "To run one on several machines: sealstone testnet export --help",
-    examples: [
-      "sealstone testnet --load 200 --duration 20",
-      "sealstone testnet --validators 7 --duration 60 --kill-one   # one dies, returns and catches up",
-      "sealstone testnet --workload all --duration 1h --kill-one   # all modules on one chain",
-      ...modules.flatMap(({ help }) => help?.example ?? []),
-      "sealstone testnet --keep --data venue                       # later, --data venue goes on with it",
-    ],
-    notes: "Exit codes: 0 ok, 1 usage, 2 environment, 127 a validator crashed, 128 no progress, 129 validators disagree.",
-  });
-
 /** Reads the arguments after the script's name. Throws CommandFailure "usage". */
 export function parseOptions(args: readonly string[], ownRuntime: "node" | "deno", modules: readonly TestnetModule[]): ParsedOptions {
   const values = readOptions(args, testnetOptionsOf(modules), ["up", "export"]);
-  if (values.help === true) return { type: "help" };
+  if (values.help === true || values["help-all"] === true) return { type: "help" };
+  return { type: "run", options: namingKeys(modules, () => optionsOf(values, ownRuntime, modules)) };
+}
+
+function optionsOf(values: Values, ownRuntime: "node" | "deno", modules: readonly TestnetModule[]): TestnetOptions {
   const { kept, ...clusters } = networksOf(values);
   const { application, applicationFile = kept?.applicationFile } = applicationChoiceOf(values.application ?? kept?.application ?? "ledger");
   const traffic = planTraffic(modules, values, { application, kept, ...clusters });
@@ -223,7 +216,7 @@ export function parseOptions(args: readonly string[], ownRuntime: "node" | "deno
   };
   if (kept !== undefined) requireKept(options, kept);
   requireValidCombination(options, values);
-  return { type: "run", options };
+  return options;
 }
 
 type Values = OptionValues<typeof TRAFFIC_OPTIONS & typeof RUN_OPTIONS>;
@@ -272,7 +265,7 @@ function requireValidCombination(options: TestnetOptions, values: Values): void 
   if (options.noBids && options.builders === 0)
     throw new CommandFailure("usage", "--no-bids needs --builders: without them there are none");
   if (options.killBuilders && options.killOne) {
-    throw new CommandFailure("usage", "--kill-one and --kill-builders are drills of their own: one of them at a time");
+    throw new CommandFailure("usage", "--kill-one and --kill-builders exclude each other: give one of them");
   }
   if (options.killBuilders && (options.builders === 0 || options.durationMs === undefined)) {
     throw new CommandFailure("usage", "--kill-builders needs --builders and --duration: it kills them half-way through the run");

@@ -7,7 +7,7 @@ import type { PlannedNetwork } from "./module_testnet.ts";
 
 export const RECEIPTS_OPTIONS = {
   receipts: { type: "boolean", about: "the validators certify the results of transactions, as they do on every new ledger chain" },
-  "no-receipts": { type: "boolean", about: "they certify only order and balances, as on a chain of revision 0 without markets" },
+  "no-receipts": { type: "boolean", about: "the validators certify only order and balances, as on a chain of revision 0 without markets" },
 } as const;
 
 /** Throws CommandFailure "usage". */

@@ -13,7 +13,7 @@ export const SIGNATURES_OPTION = {
   signatures: {
     type: "string",
     value: "all|shared",
-    about: "shared: just over a third of the validators check each signature, which is faster and less safe (all)",
+    about: "shared: just over a third of the validators check each signature, which is faster and less safe (default: all)",
   },
 } as const;
 

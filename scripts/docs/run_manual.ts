@@ -24,7 +24,10 @@ export interface ManualRun {
 }
 
 /** One validator, since its traders keep every validator busy for as long as these pages take. */
-const SHARED_TESTNET = parsePage("the shared testnet", "```sh\nnpx sealstone testnet up --validators 1 --markets 1 --builders 1\n```\n");
+const SHARED_TESTNET = parsePage(
+  "the shared testnet",
+  "```sh\nnpx sealstone testnet up --validators 1 --workload markets:count=1 --builders 1\n```\n",
+);
 const NPM_SETTINGS = { npm_config_audit: "false", npm_config_fund: "false", npm_config_prefer_offline: "true" };
 const PAGES_AT_A_TIME = 2;
 /** Below a longer temporary directory, as on macOS, the path of a testnet's socket would be too long. */

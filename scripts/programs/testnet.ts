@@ -7,9 +7,9 @@ import { MODULES } from "../../modules/index.ts";
 import { EXIT_CODES } from "../../node/command/failure.ts";
 import { END_SIGNALS, INTERRUPTED_EXIT_CODE, runCommand } from "../../node/command/run.ts";
 import { COMPILE_CACHE, OWN_RUNTIME } from "../../node/command/runtimes.ts";
-import { EXPORT, isLiveCommand, refuseNearCommand } from "../../testnet/control/names.ts";
+import { EXPORT, isLiveCommand, refuseNearCommand, WORKLOADS } from "../../testnet/control/names.ts";
 import { loadTestnetModules, type TestnetModule } from "../../testnet/module_testnet.ts";
-import { parseOptions, type TestnetOptions, usageOf } from "../../testnet/options.ts";
+import { parseOptions, type TestnetOptions } from "../../testnet/options.ts";
 import { runningMs } from "../../testnet/running_time.ts";
 
 /** npm and Deno forward the Ctrl-C that the terminal already sent to the whole group, with some delay on a busy machine. Only one after
@@ -20,13 +20,16 @@ async function main(args: readonly string[]): Promise<number> {
   const modules = await loadTestnetModules(MODULES);
   if (isLiveCommand(args[0])) return (await import("../../testnet/control/command_line.ts")).runLiveCommand(args, modules);
   if (args[0] === EXPORT) return (await import("../../testnet/export/command.ts")).runExport(args.slice(1), modules);
+  if (args[0] === WORKLOADS) return print((await import("../../testnet/help/workloads.ts")).listWorkloads(args.slice(1), modules));
   refuseNearCommand(args[0]);
   const parsed = parseOptions(args, OWN_RUNTIME, modules);
-  if (parsed.type === "help") {
-    process.stdout.write(`${usageOf(modules)}\n`);
-    return EXIT_CODES.ok;
-  }
-  return run(parsed.options, modules);
+  if (parsed.type === "run") return run(parsed.options, modules);
+  return print((await import("../../testnet/help/overview.ts")).overviewOf({ showsAll: args.includes("--help-all") }));
+}
+
+function print(text: string): number {
+  process.stdout.write(`${text}\n`);
+  return EXIT_CODES.ok;
 }
 
 async function run(options: TestnetOptions, modules: readonly TestnetModule[]): Promise<number> {

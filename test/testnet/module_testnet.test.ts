@@ -1,6 +1,7 @@
 /** A trial module gets its options, accounts and traffic into the testnet by one entry in the list. No process is started. */
 
 import t from "tap";
+import { listWorkloads } from "../../testnet/help/workloads.ts";
 import {
   extraAssetsOf,
   loadTestnetModules,
@@ -11,7 +12,7 @@ import {
 } from "../../testnet/module_testnet.ts";
 import { activationPlanOf, withPlanned } from "../../testnet/modules/activation.ts";
 import { loadApplicationLoad } from "../../testnet/modules/application_load.ts";
-import { parseOptions, type TestnetOptions, usageOf } from "../../testnet/options.ts";
+import { parseOptions, type TestnetOptions } from "../../testnet/options.ts";
 import { accountRangesOf } from "../../testnet/parameters.ts";
 import { defineModule } from "../../types/modules/declaration.ts";
 import { t as field } from "../../types/schema/index.ts";
@@ -20,7 +21,7 @@ import { MODULES } from "../support/modules.ts";
 /** Its report shows what it was started with. */
 const trial: ModuleTestnet<{ readonly users: number }> = {
   options: { users: { type: "string", value: "N", about: "trial users" } },
-  help: { example: "npm run testnet -- --users 2" },
+  about: "Users try it.",
   plan: ({ users }) =>
     users === undefined
       ? undefined
@@ -47,15 +48,15 @@ function optionsOf(line: string): TestnetOptions {
 }
 
 t.test("TN19: a module's option is in the help, and its traffic replaces the default load", async (t) => {
-  t.match(usageOf(modules), /--users <N> +trial users/);
+  t.match(listWorkloads([], modules), /trial: Users try it.\n {2}users=N +trial users/);
   t.match(optionsOf("--json"), { load: 20, modulePlans: { length: 0 } });
-  t.match(optionsOf("--users 2"), { load: 0, modulePlans: [{ name: "trial", settings: { users: 2 } }] });
+  t.match(optionsOf("--workload trial:users=2"), { load: 0, modulePlans: [{ name: "trial", settings: { users: 2 } }] });
 });
 
 t.test("TN19: modules share the extra assets and add their accounts; too few accounts name their options", async (t) => {
   const options = optionsOf("--markets 3 --makers 1 --takers 4 --users 2");
   t.same(extraAssetsOf(options.modulePlans), { count: 3, owners: 7 });
-  t.throws(() => accountRangesOf(options, 8), { code: "usage", message: /try --markets 0 or --users 0$/ });
+  t.throws(() => accountRangesOf(options, 8), { code: "usage", message: /try --workload markets:count=0 or --workload trial:users=0$/ });
 });
 
 t.test("TN19: startModules gives each module its own accounts from the end of the list", async (t) => {

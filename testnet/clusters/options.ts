@@ -8,7 +8,7 @@ export const CLUSTERS_OPTION = {
   clusters: {
     type: "string",
     value: "N",
-    about: `chains side by side, up to ${CLUSTERS_MAX}, each with its own validators and all other options (1)`,
+    about: `chains side by side, up to ${CLUSTERS_MAX}, each with its own validators and all other options (default: 1)`,
   },
 } as const;
 

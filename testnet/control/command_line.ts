@@ -3,11 +3,13 @@
 import { existsSync } from "node:fs";
 import process from "node:process";
 import { CommandFailure, EXIT_CODES, failureOf } from "../../node/command/failure.ts";
-import { helpOf, integerOf, type OptionValues, readOptionsAndWords } from "../../node/command/options.ts";
+import { integerOf, type OptionValues, readOptionsAndWords } from "../../node/command/options.ts";
 import { createOutput, type Output } from "../../node/command/output.ts";
+import { CONTROL_OPTIONS, commandHelpOf } from "../help/commands.ts";
 import type { TestnetModule } from "../module_testnet.ts";
+import { namingKeys } from "../modules/workload_keys.ts";
+import { HELP_OPTIONS } from "../options.ts";
 import { describeClusters, type ShownCluster } from "./banner.ts";
-import { LIVE_LOAD_MAX } from "./commands.ts";
 import {
   clearClusters,
   findClusters,
@@ -19,49 +21,14 @@ import {
   type TestnetState,
   testnetDirectoryOf,
 } from "./directories.ts";
-import { FAULT_HELP } from "./fault_commands.ts";
 import { printLogs } from "./logs.ts";
 import { up } from "./up.ts";
 import { hostPlanOf, type UP_OPTIONS, upOptionsOf } from "./up_options.ts";
 import { ask, isKept, NoAnswer } from "./wire.ts";
 import { COMMAND_OPTIONS, typedCommandOf, validatorOf } from "./words.ts";
 
-const COMMON_OPTIONS = {
-  cluster: { type: "string", value: "N", about: "the cluster that a command is for, counted from 0 (0; status shows all)" },
-  follow: { type: "boolean", short: "f", about: "with logs: keep printing new lines until Ctrl-C or the end of the testnet" },
-  json: { type: "boolean", about: "print JSON, one object on each line" },
-  help: { type: "boolean", short: "h", about: "this text" },
-  ...COMMAND_OPTIONS,
-} as const;
+const COMMON_OPTIONS = { ...CONTROL_OPTIONS, ...HELP_OPTIONS, ...COMMAND_OPTIONS } as const;
 type Values = OptionValues<typeof UP_OPTIONS & typeof COMMON_OPTIONS>;
-
-const liveOptionsOf = (modules: readonly TestnetModule[]) => ({ ...upOptionsOf(modules), ...COMMON_OPTIONS });
-
-export const liveUsageOf = (modules: readonly TestnetModule[]): string =>
-  helpOf(liveOptionsOf(modules), {
-    usage: "sealstone testnet COMMAND [words] [options]",
-    about:
-      "Keeps a testnet running in the background, and controls it from any terminal.\n" +
-      "The options are those of up, except --name, --cluster, --follow and --json. --name is needed only if several testnets run.",
-    examples: [
-      "sealstone testnet up",
-      "sealstone testnet up --name demo --validators 7 --markets 2",
-      "sealstone testnet up --venue venue.yaml",
-      "sealstone testnet logs -f",
-    ],
-    notes: `Commands:
-  up          start a testnet, and print its addresses and funded accounts
-  status      the same again, and whether blocks are final, who is behind, and which faults are active
-  logs 2      the last lines of a validator's log, or of all logs without the number
-  load 500    transactions per second that the testnet sends, 0 to ${LIVE_LOAD_MAX}
-  resume 1    let a paused validator go on
-  backup 2    copy a validator's store as it is now
-  add         add a full node, which follows the chain and signs nothing
-  twin 3      start a second process with the key of validator 3, which must end by itself
-  down        stop the testnet and remove its files, also those of one that crashed
-
-${FAULT_HELP}`,
-  });
 
 /** Allows a minute for a validator's restart, and covers the deadlines of all steps of `down`. */
 const ANSWER_MS_MAX = 75_000;
@@ -69,9 +36,9 @@ const DOWN_MS_MAX = 20_000;
 
 /** Resolves to the exit code. */
 export async function runLiveCommand(args: readonly string[], modules: readonly TestnetModule[]): Promise<number> {
-  const { values, words } = readOptionsAndWords(args, liveOptionsOf(modules));
-  if (values.help === true) {
-    process.stdout.write(`${liveUsageOf(modules)}\n`);
+  const { values, words } = readOptionsAndWords(args, { ...upOptionsOf(modules), ...COMMON_OPTIONS });
+  if (values.help === true || values["help-all"] === true) {
+    process.stdout.write(`${commandHelpOf(words[0] ?? "", { showsAll: values["help-all"] === true })}\n`);
     return EXIT_CODES.ok;
   }
   // If the output is closed (`| head`), the command still completes.
@@ -96,10 +63,13 @@ async function perform(words: readonly string[], values: Values, output: Output,
   if (command === "up") {
     if (rest.length > 0) throw usage(`up takes options only, not ${JSON.stringify(rest[0])}: up --name demo --validators 7`);
     if (values.kind !== undefined) throw usage("--kind goes with delay, drop, duplicate and reorder");
-    return up(hostPlanOf(values, modules), output);
+    return up(
+      namingKeys(modules, () => hostPlanOf(values, modules)),
+      output,
+    );
   }
   const misplaced = Object.keys(upOptionsOf(modules)).find((option) => option !== "name" && option in values);
-  if (misplaced !== undefined) throw usage(`--${misplaced} goes with "up"; a running testnet takes commands instead; see "up --help"`);
+  if (misplaced !== undefined) throw usage(`--${misplaced} goes with "up"; a running testnet takes commands instead; see "testnet --help"`);
   const first = await chooseDirectory(values.name, { skipsCrashed: command !== "down" });
   if (command === "down") return down(rest, first, output);
   const clusters = findClusters(first.name);

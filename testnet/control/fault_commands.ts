@@ -1,4 +1,4 @@
-/** The commands that inject a fault, and their help. Keep this file light: every testnet command loads it first. */
+/** The commands that inject a fault. Keep this file light: every testnet command loads it first. */
 
 import { camelCase } from "../../simulator/scenario/spelling.ts";
 
@@ -17,24 +17,24 @@ export const FAULT_COMMANDS = {
   delay: syntax("links by", "0-3 200ms", "messages take longer; 100ms..300ms is a range"),
   drop: syntax("links chance", "0:3 30%", "some messages are lost"),
   duplicate: syntax("links chance", "0:3 10%", "some messages arrive twice"),
-  reorder: syntax("links chance by", "0-3 20% 100ms", "some messages take up to that much longer"),
-  bandwidth: syntax("links bytesPerSecond", "0-3 100kB", "limits the bytes per second"),
+  reorder: syntax("links chance by", "0-3 20% 100ms", "some messages are delayed, so that later ones overtake them"),
+  bandwidth: syntax("links bytesPerSecond", "0-3 100kB", "limit the bytes per second"),
   stall: syntax("links", "0:3", "messages wait until the fault ends"),
   reset: syntax("links", "0-3", "the TCP connections break"),
-  halfOpen: syntax("links", "0:3", "0 loses its connections, and 3 does not notice"),
+  halfOpen: syntax("links", "0:3", "one side loses its connections, and the other does not notice"),
   freeze: syntax("links", "0:3", "the connections stay open, and nothing flows"),
-  kill: syntax("validator", "2", "kills the process; unsynced=torn leaves half a write on disk"),
-  stop: syntax("validator", "2", "shuts the validator down cleanly"),
-  restart: syntax("validator", "2", "starts it again; add --resume-signing after wipe or rollback"),
-  pause: syntax("validator", "1", 'suspends the process until "resume 1"'),
-  byzantine: syntax("validator strategy", "3 doubleVote", 'misbehaves until "byzantine 3 honest"; several strategies with commas'),
-  clockSkew: syntax("validator by", "2 5s", "its clock is ahead; by=-5s sets it behind"),
+  kill: syntax("validator", "2", "kill the process; unsynced=torn leaves half a write on disk"),
+  stop: syntax("validator", "2", "shut the validator down cleanly"),
+  restart: syntax("validator", "2", "start the validator again; add --resume-signing after wipe or rollback"),
+  pause: syntax("validator", "1", 'suspend the process until "resume 1"'),
+  byzantine: syntax("validator strategy", "3 doubleVote", 'the validator misbehaves until "byzantine 3 honest"'),
+  clockSkew: syntax("validator by", "2 5s", "the clock of the validator is ahead; by=-5s sets it behind"),
   slowDisk: syntax("validator by", "1 200ms", "each durable write takes this long"),
-  diskFull: syntax("validator", "1", "its disk has no free space"),
-  wipe: syntax("validator", "2", "deletes the store of a stopped validator"),
-  bitFlip: syntax("validator", "2", "flips one bit in that store"),
-  truncate: syntax("validator", "2", "cuts the end off that store"),
-  rollback: syntax("validator", "2", 'restores the copy that "backup 2" made; saves=20 removes the last 20 writes instead'),
+  diskFull: syntax("validator", "1", "the disk of the validator has no free space"),
+  wipe: syntax("validator", "2", "delete the store of a stopped validator"),
+  bitFlip: syntax("validator", "2", "flip one bit in the store of a stopped validator"),
+  truncate: syntax("validator", "2", "cut the end off the store of a stopped validator"),
+  rollback: syntax("validator", "2", 'restore the copy that "backup 2" made; saves=20 removes the last 20 writes instead'),
 } as const;
 export type FaultName = keyof typeof FAULT_COMMANDS;
 
@@ -53,14 +53,3 @@ export function faultNameOf(word: string): FaultName | (typeof FORMER_COMMANDS)[
 }
 
 export const LINK_HELP = "a link is 0-3 (both ways), 0:3 or '0>3' (only from 0 to 3), with lists such as 0,1-2,3 or 3-all, or all";
-
-export const FAULT_HELP = `Faults have the same names and fields as in scenario files and in code:
-
-${Object.entries(FAULT_COMMANDS)
-  .map(([name, { example, about }]) => `  ${`${name} ${example}`.padEnd(22)} ${about}`)
-  .join("\n")}
-  heal                   ends all faults, except those of processes and stores
-
-  A${LINK_HELP.slice(1)}.
-  Times take ms, s or m, and a plain number is milliseconds. The same fault with 0ms or 0% ends the earlier one.
-  Any field can be named: delay 0-3 by=200ms kinds=vote,proposal (or --kind vote,proposal).`;

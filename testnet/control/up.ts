@@ -45,7 +45,7 @@ async function describeNextSteps({ name, clusters }: HostPlan, { url, accounts }
   const named = findNames().length === 1 ? "" : ` --name ${name}`;
   const steps = [
     ...(accounts.length === 0 ? [] : [["  Pay", `npx sealstone pay 12.5 --from 0 --to 1${node}`]]),
-    ["  Break it", "npx sealstone testnet up --help"],
+    ["  Break it", "npx sealstone testnet --help"],
     ...(clusters === undefined ? [] : [["  One cluster", `npx sealstone testnet logs --cluster 1${named}`]]),
     ["  Stop it", `npx sealstone testnet down${named}`],
   ];

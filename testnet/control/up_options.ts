@@ -7,9 +7,10 @@ import { REVISION_OPTION, type RevisionChoice, revisionChoiceOf } from "../../no
 import { OWN_RUNTIME, type RuntimeChoice } from "../../node/command/runtimes.ts";
 import { type ApplicationChoice, applicationChoiceOf } from "../../node/modules/application_option.ts";
 import { CLUSTERS_OPTION, type ClustersChoice, clustersOf } from "../clusters/options.ts";
-import { moduleOptionsOf, type TestnetModule } from "../module_testnet.ts";
+import type { TestnetModule } from "../module_testnet.ts";
 import { activatedOf, type GivenParameters, givenParametersOf, MODULE_OPTION } from "../modules/activation.ts";
 import { type PlannedTraffic, planTraffic, WORKLOAD_OPTION } from "../modules/workload.ts";
+import { moduleOptionsOf } from "../modules/workload_keys.ts";
 import { BUILDERS_MAX, TESTNET_VALIDATORS_MAX } from "../options.ts";
 import { RECEIPTS_OPTIONS, receiptsOf } from "../receipts_option.ts";
 import { SIGNATURES_OPTION, type SignaturesChoice, signaturesOf } from "../signatures_option.ts";
@@ -42,29 +43,37 @@ const DEFAULT_LOAD = 20;
 
 export const UP_OPTIONS = {
   ...VENUE_OPTION,
-  name: { type: "string", value: "NAME", about: `the name by which commands find it; the chain id depends on it (${DEFAULT_NAME})` },
+  name: {
+    type: "string",
+    value: "NAME",
+    about: `the name by which commands find it; the chain id depends on it (default: ${DEFAULT_NAME})`,
+  },
   port: {
     type: "string",
     value: "N",
-    about: "the port of the RPC, the dashboard and the faucet; 0 for any free one (SEALSTONE_PORT or 8080, or the next free one)",
+    about: "the port of the RPC, the dashboard and the faucet; 0 for any free one (default: SEALSTONE_PORT or 8080, or the next free one)",
   },
-  validators: { type: "string", value: "N", about: `validators, 1 to ${TESTNET_VALIDATORS_MAX} (4)` },
+  validators: { type: "string", value: "N", about: `the number of validators, 1 to ${TESTNET_VALIDATORS_MAX} (default: 4)` },
   ...CLUSTERS_OPTION,
-  builders: { type: "string", value: "N", about: `registered builders that bid for blocks and take bundles, up to ${BUILDERS_MAX} (0)` },
+  builders: {
+    type: "string",
+    value: "N",
+    about: `registered builders that bid for blocks and take bundles, up to ${BUILDERS_MAX} (default: 0)`,
+  },
   load: {
     type: "string",
     value: "N",
-    about: `transactions per second that the testnet itself sends, 0 to ${LIVE_LOAD_MAX} (${DEFAULT_LOAD}; 0 with markets, a module or your own application)`,
+    about: `transactions per second that the testnet itself sends, 0 to ${LIVE_LOAD_MAX} (default: ${DEFAULT_LOAD}, or 0 with a workload, a module or your own application)`,
   },
   runtime: {
     type: "string",
     value: "node|deno|mixed",
-    about: "what runs the validators; mixed alternates (the runtime of this command)",
+    about: "what runs the validators; mixed alternates (default: the runtime of this command)",
   },
   application: {
     type: "string",
     value: "ledger|null|FILE",
-    about: "what executes; null only orders opaque bytes, and FILE is your own application (ledger)",
+    about: "the ledger, an application that only orders bytes, or the file of your own (default: ledger)",
   },
   ...MODULE_OPTION,
   ...WORKLOAD_OPTION,

@@ -10,7 +10,10 @@ import { faultCommandOf, validatorOf, wordCountError } from "./fault_words.ts";
 export { validatorOf };
 
 /** The flags that belong to a command's words. */
-export const COMMAND_OPTIONS = { kind: { type: "string" }, "resume-signing": { type: "boolean" } } as const;
+export const COMMAND_OPTIONS = {
+  kind: { type: "string", value: "A,B", about: "only these kinds of messages, such as vote,proposal; kinds=A,B means the same" },
+  "resume-signing": { type: "boolean", about: "let the validator sign again after wipe or rollback" },
+} as const;
 
 /** `commandOf` for a parsed command line. */
 export const typedCommandOf = (words: readonly string[], values: OptionValues<typeof COMMAND_OPTIONS>, validators: number): LiveCommand =>

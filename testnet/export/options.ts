@@ -4,12 +4,13 @@ import { isIPv4, isIPv6 } from "node:net";
 import { isAbsolute } from "node:path";
 import { usageFailure } from "../../node/command/failure.ts";
 import { FINALITY_OPTION, type FinalityChoice, finalityChoiceOf } from "../../node/command/finality_option.ts";
-import { choiceOf, helpOf, integerOf, JSON_OPTION, type OptionValues, readOptionsAndWords } from "../../node/command/options.ts";
+import { choiceOf, integerOf, JSON_OPTION, type OptionValues, readOptionsAndWords } from "../../node/command/options.ts";
 import { REVISION_OPTION, type RevisionChoice, revisionChoiceOf } from "../../node/command/revision_option.ts";
 import { applicationChoiceOf } from "../../node/modules/application_option.ts";
 import { VALIDATORS_MAX } from "../../types/limits.ts";
 import { CLUSTERS_OPTION, type ClustersChoice, clustersOf } from "../clusters/options.ts";
 import type { ApplicationName } from "../network_files.ts";
+import { examplesSection, optionsSection, paragraph } from "../help/layout.ts";
 import { SIGNATURES_OPTION, type SignaturesChoice, signaturesOf } from "../signatures_option.ts";
 import { FIRST_PORTS, type Ports, perHostOf } from "./placement.ts";
 
@@ -64,12 +65,14 @@ const OPTIONS = {
   help: { type: "boolean", short: "h", about: "show this help" },
 } as const;
 
-export const EXPORT_USAGE = helpOf(OPTIONS, {
-  usage: "sealstone testnet export compose|k8s|systemd DIR [options]",
-  about:
+export const EXPORT_USAGE = [
+  "Usage: sealstone testnet export compose|k8s|systemd DIR [options]",
+  paragraph(
     "Write a testnet for several hosts into the new directory DIR: keys, genesis, funded accounts, and files for Docker Compose, Kubernetes or systemd. For a chain of your own, use `sealstone network init`.",
-  examples: ["sealstone testnet export compose venue --hosts 203.0.113.1,203.0.113.2", "sealstone testnet export k8s venue --validators 7"],
-});
+  ),
+  optionsSection(OPTIONS),
+  examplesSection(["export compose venue --hosts 203.0.113.1,203.0.113.2", "export k8s venue --validators 7"]),
+].join("\n\n");
 
 export const APPLICATION_NOT_COPIED =
   'the files for systemd and containers do not include your application; make the genesis with "sealstone network init --application FILE" or "sealstone genesis --application FILE", and give each validator the same option';

@@ -1,15 +1,14 @@
-/** The option `--flood` of `testnet` and `testnet up`. It is planned like the traffic of a module. */
+/** The workload `flood` of `testnet` and `testnet up`. It is planned like the traffic of a module. */
 
 import { CommandFailure } from "../../node/command/failure.ts";
 
 export const FLOOD_NAME = "flood";
 const FLOOD_ACCOUNTS = 256;
 
-export const FLOOD_OPTIONS = {
-  flood: {
-    type: "boolean",
-    about: "spam of paid transfers, ten times as many as the validators accept; cancels, oracle reports and takeovers still get through",
-  },
+export const FLOOD_WORKLOAD = {
+  name: FLOOD_NAME,
+  about: "Spam of paid transfers arrives at 10 times the rate that the validators accept.",
+  options: { flood: { type: "boolean", about: "run this workload" } },
 } as const;
 
 /** No plan without the option. Throws CommandFailure "usage". */

@@ -1,14 +1,16 @@
-/** TN38 `--workload all` stands for the options of every module's traffic, at rates that a small machine sustains for hours. */
+/** Plans the traffic that `--workload` asks for.
+ *  TN38 `--workload all` stands for the options of every module's traffic, at rates that a small machine sustains for hours. */
 
 import { usageFailure } from "../../node/command/failure.ts";
-import { choiceOf } from "../../node/command/options.ts";
 import { type ModulePlan, type PlannedNetwork, planModules, type TestnetModule } from "../module_testnet.ts";
+import { ALL, readWorkloads, withKeyNames } from "./workload_keys.ts";
 
 export const WORKLOAD_OPTION = {
   workload: {
     type: "string",
-    value: "all",
-    about: "light traffic of every module that can share a chain; a module's own options change its part, and 0 leaves it out",
+    multiple: true,
+    value: "NAME[:key=value,…]",
+    about: "a module's traffic, such as markets:count=2, or all; repeatable",
   },
 } as const;
 
@@ -21,32 +23,52 @@ export interface Workload {
 
 export interface PlannedTraffic {
   readonly modulePlans: readonly ModulePlan[];
-  /** Only with `--workload`. */
+  /** Only with `--workload all`. */
   readonly workload?: Workload;
 }
 
 type Values = Readonly<Record<string, unknown>>;
 
-/** Throws CommandFailure "usage". */
-export function planTraffic(modules: readonly TestnetModule[], values: Values, network: PlannedNetwork): PlannedTraffic {
-  if (values.workload === undefined) return { modulePlans: planModules(modules, values, network) };
-  choiceOf(values.workload as string, { name: "--workload", allowed: ["all"], fallback: "all" });
-  if (network.application === "null") throw usageFailure("--workload needs --application ledger: the null application has no modules");
-  if (network.kept !== undefined) throw usageFailure("--workload needs a new network; name a new directory with --data");
-  if (values["no-receipts"] === true)
-    throw usageFailure("--no-receipts goes without --workload: a chain with modules always certifies results");
-  const parts = modules.flatMap(({ name, workload }) => (workload === undefined ? [] : [{ name, ...partOf(workload, values, network) }]));
-  const defaults = Object.fromEntries(parts.flatMap(({ options = {} }) => Object.entries(options)));
-  const modulePlans = planModules(modules, { ...defaults, ...values }, network).map((plan) => ({ ...plan, isLight: true }));
-  const running = modulePlans.map(({ name }) => name);
-  const reasons = parts.flatMap(({ name, leftOut }) => (leftOut === undefined || running.includes(name) ? [] : [[name, leftOut] as const]));
-  return { modulePlans, workload: { running, leftOut: Object.fromEntries(reasons) } };
+/** Throws CommandFailure "usage", whose message names options as flags. */
+export function planTraffic(modules: readonly TestnetModule[], given: Values, network: PlannedNetwork): PlannedTraffic {
+  const { names, values } = readWorkloads(modules, given);
+  const parts = names.has(ALL) ? partsOfAll(modules, values, network) : [];
+  const light = Object.fromEntries(parts.flatMap(({ options = {} }) => Object.entries(options)));
+  const named = modules.filter(({ name }) => names.has(name));
+  const plans = planModules(modules, withDefaults(named, { ...light, ...values }, network), network).map((plan) => ({
+    ...plan,
+    offOption: withKeyNames(modules, plan.offOption),
+  }));
+  if (!names.has(ALL)) return { modulePlans: plans };
+  const running = plans.map(({ name }) => name);
+  const reasons = parts.flatMap(({ name, leftOut }) =>
+    leftOut === undefined || running.includes(name) ? [] : [[name, withKeyNames(modules, leftOut)] as const],
+  );
+  return { modulePlans: plans.map((plan) => ({ ...plan, isLight: true })), workload: { running, leftOut: Object.fromEntries(reasons) } };
 }
 
 export const describeWorkload = ({ running, leftOut }: Workload): readonly string[] => [
   `workload: ${running.join(", ")}`,
   ...Object.entries(leftOut).map(([name, reason]) => `left out: ${name} (${reason})`),
 ];
+
+/** TN39: switches on each named workload that nothing else has. Later modules come first, since they may start earlier ones. */
+function withDefaults(named: readonly TestnetModule[], given: Values, network: PlannedNetwork): Values {
+  const values = { ...given };
+  for (const { options = {}, isStarted } of named.toReversed()) {
+    const [first] = Object.entries(options);
+    if (first !== undefined && isStarted?.(values, network) !== true) values[first[0]] ??= first[1].default;
+  }
+  return values;
+}
+
+function partsOfAll(modules: readonly TestnetModule[], values: Values, network: PlannedNetwork) {
+  if (network.application === "null") throw usageFailure("--workload all needs --application ledger: the null application has no modules");
+  if (network.kept !== undefined) throw usageFailure("--workload all needs a new network; name a new directory with --data");
+  if (values["no-receipts"] === true)
+    throw usageFailure("--no-receipts goes without --workload all: a chain with modules always certifies results");
+  return modules.flatMap(({ name, workload }) => (workload === undefined ? [] : [{ name, ...partOf(workload, values, network) }]));
+}
 
 /** A module's further options go with its first one, so they are dropped if the user sets that to 0. */
 function partOf(workload: NonNullable<TestnetModule["workload"]>, values: Values, network: PlannedNetwork) {

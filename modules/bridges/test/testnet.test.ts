@@ -14,7 +14,7 @@ import { type Books, findImbalance } from "../sim/testnet/link.ts";
 t.setTimeout(180_000);
 
 t.test("BR60: bridges need several clusters, and a testnet that stays up opens them unasked", async (t) => {
-  t.throws(() => parseOptions(["--packets", "5"], "node"), { code: "usage", message: /^--packets needs --clusters 2/ });
+  t.throws(() => parseOptions(["--packets", "5"], "node"), { code: "usage", message: /^bridges:packets needs --clusters 2/ });
   t.match(parseOptions(["--clusters", "2"], "node"), { options: { load: 20, modulePlans: { length: 0 } } });
   const network = { application: "ledger", kept: undefined, staysUp: true } as const;
   t.match(testnet.plan({}, { ...network, clusters: 2 }), { activates: true });

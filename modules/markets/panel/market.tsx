@@ -39,7 +39,7 @@ export function Page({ feed, node, route: { name } }: PageProps) {
       {feed.site.testnet !== undefined && (
         <>
           {" "}
-          A testnet that is started with <code>--markets 2</code> has two, with simulated traders.
+          A testnet that is started with <code>--workload markets</code> has two, with simulated traders.
         </>
       )}
     </p>

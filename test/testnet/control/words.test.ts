@@ -1,12 +1,11 @@
 /** Commands as people type them, and that each mistake is answered with what is allowed. */
 
 import t from "tap";
-import { liveUsageOf } from "../../../testnet/control/command_line.ts";
 import { checkCommand, type LiveCommand } from "../../../testnet/control/commands.ts";
 import { outcomeOf } from "../../../testnet/control/live_faults.ts";
 import { isLiveCommand, refuseNearCommand } from "../../../testnet/control/names.ts";
 import { commandOf } from "../../../testnet/control/words.ts";
-import { testnetModules } from "../../support/testnet.ts";
+import { overviewOf } from "../../../testnet/help/overview.ts";
 
 const typed = (text: string, kinds: readonly string[] = []): LiveCommand => commandOf(text.split(" "), { validators: 7, kinds });
 const NONE = { kinds: [], loss: 0, duplicate: 0, reorder: 0, reorderMs: 0, extraDelayMs: [0, 0] };
@@ -102,7 +101,7 @@ t.test("checkCommand: what no person types, a fault of no link or of no validato
   t.throws(() => checkCommand("down", 4), { code: "usage" });
 });
 
-t.test("liveUsageOf: every command is in the help, and every one there is a command", async (t) => {
+t.test("overviewOf: every command is in the help, and every one there is a command", async (t) => {
   for (const name of [
     "up",
     "status",
@@ -121,7 +120,7 @@ t.test("liveUsageOf: every command is in the help, and every one there is a comm
     "stall",
   ]) {
     t.ok(isLiveCommand(name));
-    t.match(liveUsageOf(testnetModules), new RegExp(`\\b${name}\\b`));
+    t.match(overviewOf({ showsAll: false }), new RegExp(`\\b${name}\\b`));
   }
   t.notOk(isLiveCommand("--load"));
   t.notOk(isLiveCommand(undefined));

@@ -24,19 +24,19 @@ t.test("TN38: each module with traffic runs in the workload, or has a reason", a
   t.strictSame([...(workload?.running ?? []), ...Object.keys(workload?.leftOut ?? {})].sort(), withTraffic.sort());
   const withoutPeers = Object.keys(workload?.leftOut ?? {}).filter((name) => name !== "blobs" && name !== "validity");
   t.strictSame(withoutPeers, ["bridges", "shards"]);
-  t.strictSame(hostPlanOf({ workload: "all" }, modules).workload, workload);
+  t.strictSame(hostPlanOf({ workload: ["all"] }, modules).workload, workload);
   t.ok(optionsOf("--workload all --clusters 2").workload?.running.includes("bridges"));
   t.equal(optionsOf("--workload all --validators 1").workload?.leftOut.blobs, "needs 4 validators");
 });
 
 t.test("TN38: options on the command line win, and what cannot work is refused", async (t) => {
   t.match(optionsOf("--workload all --takers 9").modulePlans[0], { name: "markets", settings: { markets: 2, takers: 9 } });
-  t.equal(optionsOf("--workload all --markets 0").workload?.leftOut.markets, "--markets 0");
+  t.equal(optionsOf("--workload all --markets 0").workload?.leftOut.markets, "--workload markets:count=0");
   for (const [line, message] of [
-    ["--workload some", /--workload/],
-    ["--workload all --application null", /^--workload needs --application ledger/],
+    ["--workload some", /no workload "some"/],
+    ["--workload all --application null", /^--workload all needs --application ledger/],
     ["--workload all --no-receipts", /^--no-receipts goes without --workload/],
-    ["--workload all --shards 2", /^--shards has its own traders/],
+    ["--workload all --shards 2", /^shards:count has its own traders/],
   ] as const)
     t.throws(() => optionsOf(line), { code: "usage", message });
 });

@@ -13,11 +13,13 @@ export const testnet: ModuleTestnet<BlobSettings> = {
   options: {
     blobs: {
       type: "string",
+      key: "rate",
       value: "MIB",
-      about: `blobs of 1 MiB a second, up to ${MIB_MAX}, or a fraction such as 0.1; needs @typeberry/native (0)`,
+      default: "1",
+      about: `MiB of blobs per second, up to ${MIB_MAX}, or a fraction such as 0.1; needs @typeberry/native`,
     },
   },
-  help: { example: "sealstone testnet --blobs 3 --duration 30  # data availability" },
+  about: "Senders publish blobs, and readers fetch them back to check data availability.",
   parameters: { feePerKib: 1n, certifyMs: 60_000, keepMs: 86_400_000 },
   plan(values, { application }) {
     const text = values.blobs as string | undefined;

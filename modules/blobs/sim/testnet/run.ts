@@ -52,7 +52,8 @@ export async function startBlobs({ mibPerSecond }: BlobSettings, context: Module
   const clients = context.accounts.map((account) => senders.clientOf(account).use(namespaces).use(blobs));
   const [owner] = clients as [(typeof clients)[number]];
   await senders.require(owner, [owner.namespaces.operations.open({ name: NAME, writer: ANYBODY })], ["nameTaken"]);
-  if (readValue(await owner.blobs.status({}))?.pieces === 0) throw usageFailure(`--blobs needs at least ${VALIDATORS_MIN} validators`);
+  if (readValue(await owner.blobs.status({}))?.pieces === 0)
+    throw usageFailure(`--workload blobs needs at least ${VALIDATORS_MIN} validators`);
   const span = { fromMs: context.nowMs(), untilMs: 0 };
   let [begun, inFlight, transactions] = [0, 0, 0];
 

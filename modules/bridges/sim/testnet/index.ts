@@ -18,14 +18,16 @@ const PLEDGES_MAX = 64;
 
 export const testnet: Omit<ModuleTestnet<BridgeSettings>, "start"> = {
   options: {
-    packets: { type: "string", value: "N", about: `payments a second over a bridge, up to ${PACKETS_MAX} (0); needs --clusters` },
+    packets: { type: "string", value: "N", default: "20", about: `payments per second over each bridge, up to ${PACKETS_MAX}` },
     pledges: {
       type: "string",
       value: "N",
-      about: `margin accounts on cluster 1 with collateral on cluster 0, up to ${PLEDGES_MAX} (0); needs --clusters`,
+      default: "0",
+      about: `margin accounts on cluster 1 with collateral on cluster 0, up to ${PLEDGES_MAX}`,
     },
   },
-  help: { example: "sealstone testnet --clusters 2 --packets 20 --duration 30   # payments over a bridge" },
+  about: "Payments and collateral cross a bridge between clusters; this needs --clusters 2.",
+  isStarted: ({ pledges }) => Number(pledges) > 0,
   parameters: { packetFee: 1, gasFee: 1, holdMs: HOLD_MS_DEFAULT, ...NO_THAW },
   plan(values, { application, clusters, staysUp, kept }) {
     const numberOf = (name: string, max: number): number =>

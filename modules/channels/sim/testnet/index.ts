@@ -11,10 +11,10 @@ const OTHER_ACCOUNTS = 4;
 
 export const testnet: ModuleTestnet<ChannelSettings> = {
   options: {
-    channels: { type: "string", value: "N", about: `payments and trades a second in state channels, up to ${UPDATES_MAX} (0)` },
-    "stale-close": { type: "boolean", about: "a client closes with an old state while its provider is down and that one's tower restarts" },
+    channels: { type: "string", key: "rate", value: "N", default: "200", about: `payments and trades per second, up to ${UPDATES_MAX}` },
+    "stale-close": { type: "boolean", about: "a client closes with an old state while the provider is down and its watchtower restarts" },
   },
-  help: { example: "sealstone testnet --channels 200 --stale-close --duration 30  # state channels, and a watchtower at work" },
+  about: "Clients pay and trade with a provider in state channels.",
   parameters: { deposit: 1_000_000n, periodMsMin: 10_000 },
   plan(values, { application }) {
     const updates = integerOf(values.channels as string | undefined, { name: "--channels", min: 0, max: UPDATES_MAX, fallback: 0 });

@@ -60,7 +60,7 @@ export async function closeStale(parties: StaleParties, context: ModuleContext):
     children.push(child);
     const closed = once(child, "close");
     const first = await Promise.race([once(createInterface({ input: child.stdout }), "line"), closed.then(() => undefined)]);
-    if (first === undefined) throw new CommandFailure("crash", `the ${role} of --stale-close has ended at its start`);
+    if (first === undefined) throw new CommandFailure("crash", `the ${role} of channels:stale-close has ended at its start`);
     const kill = (): Promise<unknown> => (child.kill("SIGKILL") ? closed : Promise.resolve());
     return { ...(JSON.parse(first[0] as string) as { readonly url: string }), kill };
   };
@@ -116,7 +116,8 @@ async function cheat(
 async function until(signal: AbortSignal, isSo: () => Promise<boolean>): Promise<void> {
   for (const untilMs = Date.now() + WAIT_MS_MAX; !signal.aborted; await systemClock.sleep(LOOK_MS, signal)) {
     if ((await isSo().catch(expectClientError)) === true) return;
-    if (Date.now() > untilMs) throw new CommandFailure("liveness", `--stale-close has made no progress for ${WAIT_MS_MAX / 1_000} s`);
+    if (Date.now() > untilMs)
+      throw new CommandFailure("liveness", `channels:stale-close has made no progress for ${WAIT_MS_MAX / 1_000} s`);
   }
 }
 

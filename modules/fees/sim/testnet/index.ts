@@ -15,14 +15,17 @@ const PROBERS = 4;
 const OPTIONS = {
   "fee-target": {
     type: "string",
+    key: "target",
     value: "N",
-    about: "fees rise while more than N transactions a second run (fixed fees); --flood is then ten times N, and offers 64 floors",
+    default: "200",
+    about:
+      "fees rise above this many transactions per second; the workload flood then sends 10 times as many, and bids 64 times the minimum fee",
   },
 } as const;
 
 export const testnet = withLoadSeries<FeeSettings>({
   options: OPTIONS,
-  help: { example: "sealstone testnet --fee-target 200 --flood --duration 45    # rising fees bring spam down to the target" },
+  about: "Fees rise with congestion, and the run measures the latency of cancels.",
   parameters: parametersFrom(TESTNET_PARAMETERS),
   plan,
   workload: () => ({ options: { "fee-target": "1000" } }),

@@ -17,13 +17,14 @@ const STEP_MS = 50;
 const SENDERS = 128;
 
 const OPTIONS = {
-  "load-series": {
+  "load-series": { type: "string", value: "FILE", about: "replay the counts of this CSV file as transfers, and score the load forecast" },
+  "load-columns": { type: "string", value: "A,B", default: "all but times and row numbers", about: "the columns of that file to add up" },
+  "load-step-ms": {
     type: "string",
-    value: "FILE",
-    about: "replay the counts of this CSV file as transfers, and score the forecast of load",
+    value: "MS",
+    default: `${STEP_MS}`,
+    about: "the time for one row, which is also one step of the forecast",
   },
-  "load-columns": { type: "string", value: "A,B", about: "the columns of --load-series to add up (all but times and row numbers)" },
-  "load-step-ms": { type: "string", value: "N", about: `the time for a row of --load-series, and a step of the forecast (${STEP_MS})` },
 } as const;
 
 /** Adds `--load-series` to the module's other options. Either works without the other. */
@@ -31,6 +32,7 @@ export function withLoadSeries<Base>(part: Omit<ModuleTestnet<Base>, "startAcros
   return {
     ...part,
     options: { ...part.options, ...OPTIONS },
+    isStarted: (values) => values["load-series"] !== undefined,
     plan(values, network): ModuleNeeds<Settings<Base>> | undefined {
       const [base, series] = [part.plan(values, network), planSeries(values, network)];
       const settings = { base: base?.settings, series };
@@ -55,7 +57,7 @@ export function withLoadSeries<Base>(part: Omit<ModuleTestnet<Base>, "startAcros
         openTransactions: () => run.openTransactions() + (first?.openTransactions() ?? 0),
         stop: async () => void (await Promise.all([run.stop(), first?.stop()])),
         conclude: async () => ({
-          ...((await first?.conclude()) ?? { summary: null, text: "at their floors, since there is no --fee-target" }),
+          ...((await first?.conclude()) ?? { summary: null, text: "at their floors, since there is no fees:target" }),
           others: { forecast: await run.conclude() },
         }),
       };

@@ -42,7 +42,7 @@ const NO_TIMINGS: Timings = { cancelsMs: [], failed: 0 };
 export async function startFees({ target }: FeeSettings, context: ModuleContext): Promise<ModuleRun> {
   const { files, nowMs, pause, say } = context;
   if (feeParametersOf(files.genesis)?.transactionTarget !== target)
-    throw usageFailure(`--fee-target ${target} contradicts the genesis of this network; leave it out, or start a new network`);
+    throw usageFailure(`--workload fees:target=${target} contradicts the genesis of this network; leave it out, or start a new network`);
   const probes = context.isMeasured ? await openProbes(context).catch((error: unknown) => explain(error, say)) : undefined;
   const samples: Sample[] = [];
   let isOver = !context.isMeasured;

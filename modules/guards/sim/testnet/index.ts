@@ -11,10 +11,11 @@ const COUNT_MAX = 16;
 
 export const testnet: ModuleTestnet<GuardSettings> = {
   options: {
-    runaway: { type: "string", value: "N", about: `bots that lose money until they are paused, up to ${COUNT_MAX} (0); opens a perpetual` },
-    wash: { type: "string", value: "N", about: `pairs of accounts that wash trade, up to ${COUNT_MAX} (0); opens a perpetual` },
+    runaway: { type: "string", value: "N", default: "2", about: `bots that lose money until they are paused, up to ${COUNT_MAX}` },
+    wash: { type: "string", value: "N", default: "0", about: `pairs of accounts that wash trade, up to ${COUNT_MAX}` },
   },
-  help: { example: "sealstone testnet --runaway 2 --wash 1 --duration 30        # the guards pause bots" },
+  about: "Runaway bots and wash traders trade a perpetual under the risk controls.",
+  isStarted: ({ wash }) => Number(wash) > 0,
   parameters: DEFAULT_GUARD_PARAMETERS,
   plan(values) {
     const countOf = (name: string): number =>

@@ -19,26 +19,31 @@ export const testnet: ModuleTestnet<HiddenSettings> = {
     "midpoint-orders": {
       type: "string",
       value: "N",
-      about: `orders in each hidden auction at the oracle's mid, ${AUCTION_ORDERS_MIN} to ${ORDERS_MAX} (0)`,
+      default: "10",
+      about: `orders in each auction at the oracle's mid price, ${AUCTION_ORDERS_MIN} to ${ORDERS_MAX}`,
     },
     "hidden-orders": {
       type: "string",
       value: "N",
-      about: `orders in each hidden auction with a ladder of prices, ${AUCTION_ORDERS_MIN} to ${ORDERS_MAX} (0)`,
+      default: "0",
+      about: `orders in each auction with a ladder of prices, ${AUCTION_ORDERS_MIN} to ${ORDERS_MAX}`,
     },
     "private-margin": {
       type: "string",
       value: "N",
-      about: `accounts that make hidden deals in a margin pool, ${OWNERS.min} to ${OWNERS.max} (0)`,
+      default: "0",
+      about: `accounts that trade in a private margin pool, ${OWNERS.min} to ${OWNERS.max}`,
     },
     "price-drop": {
       type: "string",
-      value: "P",
-      about: "after some deals, half of --private-margin go offline and the price falls by P % (0)",
+      value: "PERCENT",
+      default: "0",
+      about: "after some trades, half of those accounts go offline and the price falls by this much",
     },
-    "price-drop-seconds": { type: "string", value: "N", about: "how long that fall takes; 0 for a jump (one for each percent)" },
+    "price-drop-seconds": { type: "string", value: "N", default: "one for each percent", about: "how long that fall takes; 0 for a jump" },
   },
-  help: { example: "sealstone testnet --midpoint-orders 10 --private-margin 6 --price-drop 10 --duration 30  # hidden amounts" },
+  about: "Traders send encrypted orders to dark pool auctions, or trade on private margin.",
+  isStarted: (values) => Number(values["hidden-orders"]) > 0 || Number(values["private-margin"]) > 0,
   parameters: { accountFee: 1_000n, patienceMs: PATIENCE_MS, pools: "" },
   plan(values, { application }) {
     const countOf = (name: string, max: number, fallback = 0): number =>

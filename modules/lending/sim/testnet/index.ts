@@ -7,13 +7,9 @@ import type { LendingSettings } from "./run.ts";
 
 export const testnet: ModuleTestnet<LendingSettings> = {
   options: {
-    lenders: {
-      type: "string",
-      value: "N",
-      about: `lenders, and as many debtors whose collateral follows a feed, up to ${LENDERS_MAX} (0)`,
-    },
+    lenders: { type: "string", value: "N", default: "4", about: `lenders, and as many borrowers, up to ${LENDERS_MAX}` },
   },
-  help: { example: "sealstone testnet --lenders 4 --duration 30                 # loans, interest and sales of collateral" },
+  about: "Borrowers take loans against collateral, which is liquidated when its price falls.",
   parameters: { collateral: "", periodSeconds: 3 },
   plan(values) {
     const lenders = lendersOf(values);

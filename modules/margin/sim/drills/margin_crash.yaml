@@ -10,7 +10,7 @@ modules:
   perSecond: 0
   genesis: [{ name: venue }, { name: oracles }, { name: margin }]
   # The prices are made up, in the shape of 10 October 2025: a slide, a fall to half, and a partial rebound. For recorded ones, run
-  # sealstone testnet --perps 2 --prices FILE --kill-one --duration 40
+  # sealstone testnet --workload margin:perps=2 --workload oracles:prices=FILE --kill-one --duration 40
   prices: [100, 100, 99, 96, 93, 90, 86, 75, 62, 52, 52, 54, 60, 68, 75]
 workload: { clients: 1, perSecond: 1 }
 faults:

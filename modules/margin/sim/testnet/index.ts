@@ -8,13 +8,9 @@ import { accountsFor, type PerpSettings } from "./parameters.ts";
 
 export const testnet: ModuleTestnet<PerpSettings> = {
   options: {
-    perps: {
-      type: "string",
-      value: "N",
-      about: `perpetuals with reporters, traders and backstops, up to ${TESTNET_FEEDS_MAX}; 0 for none (0)`,
-    },
+    perps: { type: "string", value: "N", default: "2", about: `perpetual markets, each with a price feed, up to ${TESTNET_FEEDS_MAX}` },
   },
-  help: { example: "sealstone testnet --perps 2 --duration 30                   # perpetuals, with liquidations" },
+  about: "Leveraged traders trade perpetuals through price jumps and liquidations.",
   parameters: { contracts: "", ...DEFAULT_CONTRACT_FEES },
   plan(values) {
     const perps = perpsOf(values);

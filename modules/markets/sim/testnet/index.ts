@@ -1,13 +1,12 @@
 /** The markets' part of a testnet: options, automatic traders, and a check that their money is conserved. */
 
 import type { ModuleTestnet } from "../../../../testnet/module_testnet.ts";
-import { MARKET_OPTIONS, type MarketSettings, planMarkets } from "./options.ts";
+import { keptMarketsOf, MARKET_OPTIONS, type MarketSettings, planMarkets } from "./options.ts";
 
 export const testnet: ModuleTestnet<MarketSettings> = {
   options: MARKET_OPTIONS,
-  help: {
-    example: "sealstone testnet --markets 2 --duration 30                 # makers and takers trade for real",
-  },
+  about: "Makers and takers trade on spot markets, and the run checks that money is conserved.",
+  isStarted: (_, { kept }) => keptMarketsOf(kept) > 0,
   plan: planMarkets,
   workload: () => ({ options: { markets: "2", makers: "1", takers: "2" } }),
   venue: () => import("./venue.ts"),

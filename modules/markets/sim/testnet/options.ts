@@ -23,33 +23,24 @@ const TRADERS_MAX = 200;
 const AUCTION_MS_MAX = 60_000;
 
 export const MARKET_OPTIONS = {
-  markets: {
-    type: "string",
-    value: "N",
-    about: `markets with automatic traders, up to ${MARKETS_MAX}; 0 for none (0). There is no other load then unless --load asks for it`,
-  },
-  makers: { type: "string", value: "N", about: "traders that quote on both sides of every market (4); needs --markets" },
-  quotes: {
-    type: "string",
-    value: "N",
-    about: "two-sided quotes per second of all makers (16 for each maker and market); needs --markets",
-  },
-  takers: { type: "string", value: "N", about: "traders that send a sealed order each second (20); needs --markets" },
-  dust: { type: "boolean", about: "one more trader tries to shut the others out with 27,000 orders of one lot at a time; needs --markets" },
-  "auction-ms": {
-    type: "string",
-    value: "N",
-    about: `the markets trade in an auction every N ms, up to ${AUCTION_MS_MAX}; needs --markets`,
-  },
-  flaw: { type: "boolean", about: "plants a bug in all validators that makes the last market halt at its first trade; needs --markets" },
+  markets: { type: "string", key: "count", value: "N", default: "2", about: `spot markets, up to ${MARKETS_MAX}` },
+  makers: { type: "string", value: "N", default: "4", about: "traders that quote on both sides of every market" },
+  quotes: { type: "string", value: "N", default: "16 for each maker and market", about: "two-sided quotes per second of all makers" },
+  takers: { type: "string", value: "N", default: "20", about: "traders that send a sealed order each second" },
+  dust: { type: "boolean", about: "one more trader tries to crowd the others out with 27,000 orders of one lot at a time" },
+  "auction-ms": { type: "string", value: "MS", about: `trade in batch auctions at this interval, up to ${AUCTION_MS_MAX}` },
+  flaw: { type: "boolean", key: "bug", about: "plant a bug in all validators that halts the last market at its first trade" },
 } as const;
+
+/** A resumed network goes on with the markets that it has. */
+export const keptMarketsOf = (kept: PlannedNetwork["kept"]): number => (kept?.hasReceipts === true ? kept.extraAssets : 0);
 
 /** Returns undefined without markets. Throws CommandFailure "usage". */
 export function planMarkets(
   values: OptionValues<typeof MARKET_OPTIONS> & { readonly "no-receipts"?: boolean; readonly keep?: boolean },
   { application, kept }: PlannedNetwork,
 ): ModuleNeeds<MarketSettings> | undefined {
-  const keptMarkets = kept?.hasReceipts === true ? kept.extraAssets : 0;
+  const keptMarkets = keptMarketsOf(kept);
   const markets = integerOf(values.markets, { name: "--markets", min: 0, max: MARKETS_MAX, fallback: keptMarkets });
   const tradersOf = (name: "makers" | "takers", fallback: number): number =>
     integerOf(values[name], { name: `--${name}`, min: 0, max: TRADERS_MAX, fallback: markets === 0 ? 0 : fallback });

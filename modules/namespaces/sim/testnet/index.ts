@@ -9,14 +9,21 @@ const [NAMESPACES_MAX, ENTRIES_MAX, ENTRIES_DEFAULT, WRITERS] = [32, 20_000, 1_0
 
 export const testnet: ModuleTestnet<NamespaceSettings> = {
   options: {
-    namespaces: { type: "string", value: "N", about: `namespaces that get bundles, each with a follower, up to ${NAMESPACES_MAX} (0)` },
+    namespaces: {
+      type: "string",
+      key: "count",
+      value: "N",
+      default: "4",
+      about: `namespaces, each with a follower, up to ${NAMESPACES_MAX}`,
+    },
     entries: {
       type: "string",
       value: "N",
-      about: `entries of 100 bytes a second in all namespaces, up to ${ENTRIES_MAX} (${ENTRIES_DEFAULT})`,
+      default: `${ENTRIES_DEFAULT}`,
+      about: `entries of 100 bytes per second in all namespaces, up to ${ENTRIES_MAX}`,
     },
   },
-  help: { example: "sealstone testnet --namespaces 4 --duration 30  # shared sequencing for four rollups" },
+  about: "Writers use the chain as a shared sequencer, and followers verify the entries.",
   parameters: { deposit: 1_000_000n },
   plan(values, { application }) {
     const count = integerOf(values.namespaces as string | undefined, { name: "--namespaces", min: 0, max: NAMESPACES_MAX, fallback: 0 });

@@ -8,13 +8,9 @@ import { ACCOUNTS, PARAMETERS, type SeriesSettings, TESTNET_SERIES_MAX } from ".
 
 export const testnet: ModuleTestnet<SeriesSettings> = {
   options: {
-    options: {
-      type: "string",
-      value: "N",
-      about: `options and futures on BTC-PERP with traders and a vault, up to ${TESTNET_SERIES_MAX} (0)`,
-    },
+    options: { type: "string", key: "count", value: "N", default: "100", about: `options and futures, up to ${TESTNET_SERIES_MAX}` },
   },
-  help: { example: "sealstone testnet --options 100 --duration 30               # options, expiries and a vault" },
+  about: "A maker, a taker and a vault trade options and futures on BTC-PERP.",
   parameters: PARAMETERS,
   plan(values) {
     const series = integerOf(values.options as string | undefined, { name: "--options", min: 0, max: TESTNET_SERIES_MAX, fallback: 0 });

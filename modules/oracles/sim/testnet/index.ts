@@ -1,11 +1,12 @@
 /** The oracles' part of a testnet: options, and reporters that follow a random walk or a file. */
 
 import type { ModuleTestnet } from "../../../../testnet/module_testnet.ts";
-import { FEED_OPTIONS, type FeedSettings, planFeeds } from "./options.ts";
+import { FEED_OPTIONS, type FeedSettings, lendersOf, perpsOf, planFeeds } from "./options.ts";
 
 export const testnet: ModuleTestnet<FeedSettings> = {
   options: FEED_OPTIONS,
-  help: { example: "sealstone testnet --feeds 16 --lying 2 --duration 30        # price feeds, with reporters that lie" },
+  about: "Reporters send prices to feeds, from a random walk or a file.",
+  isStarted: (values) => perpsOf(values) + lendersOf(values) > 0,
   parameters: { reporters: new Uint8Array(0), feeds: "" },
   plan: planFeeds,
   workload: ({ perps }) => ({ options: { feeds: `${Math.max(1, Number(perps) || 0)}` } }),

@@ -24,12 +24,17 @@ export const LENDERS_MAX = 64;
 const LYING_MAX = Math.floor((REPORTERS_MAX - 1) / 3);
 
 export const FEED_OPTIONS = {
-  feeds: { type: "string", value: "N", about: `price feeds with automatic reporters, up to ${TESTNET_FEEDS_MAX} (as many as --perps)` },
-  lying: { type: "string", value: "N", about: `so many of 3N + 1 reporters send wrong prices, up to ${LYING_MAX} (0); needs feeds` },
-  prices: { type: "string", value: "FILE", about: "the feeds replay the columns of this CSV file, which may be .gz (a random walk)" },
-  "prices-columns": { type: "string", value: "A,B", about: 'the columns of --prices, one for each feed ("price" or "close", or else all)' },
-  "prices-skip": { type: "string", value: "TIME", about: "begin so far into --prices, such as 45m (0s)" },
-  "prices-speed": { type: "string", value: "N", about: "seconds of --prices for each second of the run (about one row)" },
+  feeds: { type: "string", value: "N", default: "1", about: `price feeds, up to ${TESTNET_FEEDS_MAX}; perpetuals bring one each` },
+  lying: { type: "string", value: "N", default: "0", about: `reporters that send wrong prices, out of 3N + 1; up to ${LYING_MAX}` },
+  prices: { type: "string", value: "FILE", default: "a random walk", about: "replay the prices of this CSV file, which may be .gz" },
+  "prices-columns": {
+    type: "string",
+    value: "A,B",
+    default: '"price" or "close", or else all',
+    about: "the columns of that file, one for each feed",
+  },
+  "prices-skip": { type: "string", value: "TIME", default: "0s", about: "start this far into the file, such as 45m" },
+  "prices-speed": { type: "string", value: "N", default: "about one row", about: "seconds of the file for each second of the run" },
 } as const;
 
 type Values = OptionValues<typeof FEED_OPTIONS> &

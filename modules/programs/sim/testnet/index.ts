@@ -11,10 +11,10 @@ const DEPOSITORS = 16;
 
 export const testnet: ModuleTestnet<ProgramSettings> = {
   options: {
-    programs: { type: "string", value: "N", about: `calls of a vault program a second, up to ${PER_SECOND_MAX} (0)` },
-    "hostile-programs": { type: "boolean", about: "also deploy and call compile bombs, endless loops and mutated code" },
+    programs: { type: "string", key: "rate", value: "N", default: "100", about: `calls per second, up to ${PER_SECOND_MAX}` },
+    "hostile-programs": { type: "boolean", key: "hostile", about: "also deploy and call compile bombs, endless loops and mutated code" },
   },
-  help: { example: "sealstone testnet --programs 1000 --duration 30  # calls of a WebAssembly vault" },
+  about: "Depositors call a vault that is written as a WebAssembly program.",
   parameters: { deposit: 1_000_000n, byteDeposit: 100n, cellDeposit: 10_000n, isOpen: true, deployers: new Uint8Array(0) },
   plan(values, { application }) {
     const perSecond = integerOf(values.programs as string | undefined, { name: "--programs", min: 0, max: PER_SECOND_MAX, fallback: 0 });

@@ -11,13 +11,13 @@ const DORMANT_MAX = 1_000_000;
 const DAY_MS_MAX = 1_000;
 
 const OPTIONS = {
-  dormant: { type: "string", value: "N", about: "accounts that lapse and are evicted, of which up to a tenth come back (0)" },
-  "day-ms": { type: "string", value: "MS", about: `the length of a day of rent, ${DAY_MS_MIN} to ${DAY_MS_MAX} (100); needs --dormant` },
+  dormant: { type: "string", value: "N", default: "10000", about: "accounts that lapse and are evicted; up to a tenth are restored" },
+  "day-ms": { type: "string", value: "MS", default: "100", about: `the length of one day of rent, ${DAY_MS_MIN} to ${DAY_MS_MAX}` },
 } as const;
 
 export const testnet: ModuleTestnet<DormantSettings> = {
   options: OPTIONS,
-  help: { example: "sealstone testnet --dormant 10000 --day-ms 100              # rent, eviction and revival" },
+  about: "Dormant accounts run out of rent and are evicted, and some owners restore theirs.",
   parameters: { rentPerDay: 1, dayMs: DAY_MS },
   plan(values: OptionValues<typeof OPTIONS> & { readonly "no-receipts"?: boolean }, { application }) {
     const dormant = integerOf(values.dormant, { name: "--dormant", min: 0, max: DORMANT_MAX, fallback: 0 });

@@ -7,12 +7,12 @@ import { CALLS_MAX, type RollupSettings, USERS } from "./settings.ts";
 
 export const testnet: ModuleTestnet<RollupSettings> = {
   options: {
-    rollup: { type: "string", value: "N", about: `calls a second in an optimistic rollup, up to ${CALLS_MAX} (0)` },
-    "false-claims": { type: "boolean", about: "a claimant keeps claiming false roots of that rollup, and a verifier refutes them" },
-    "false-steps": { type: "string", value: "N", about: "nothing is claimed until a false claim can cover N steps" },
-    "kill-sequencer": { type: "boolean", about: "its sequencer is killed and restarted; at the end all users exit without it" },
+    rollup: { type: "string", key: "rate", value: "N", default: "200", about: `calls per second, up to ${CALLS_MAX}` },
+    "false-claims": { type: "boolean", about: "a claimant keeps posting false state roots, and a verifier refutes them" },
+    "false-steps": { type: "string", value: "N", default: "0", about: "delay all claims until a false one can cover this many steps" },
+    "kill-sequencer": { type: "boolean", about: "kill and restart the sequencer; at the end all users exit without it" },
   },
-  help: { example: "sealstone testnet --rollup 200 --false-claims --kill-sequencer --duration 20  # an optimistic rollup" },
+  about: "Users call a vault in an optimistic rollup, with a sequencer and a verifier.",
   parameters: { bondMin: 100_000_000n, periodMsMin: 1_000, recordFee: 1_000n, gasFee: 1n },
   plan(values, { application }) {
     const numberOf = (name: string, max: number): number =>

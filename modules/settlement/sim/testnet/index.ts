@@ -12,10 +12,16 @@ const PAIR_OFFERS_MAX = 50;
 
 export const testnet: ModuleTestnet<SettlementSettings> = {
   options: {
-    offers: { type: "string", value: "N", about: `offers a second, which their counterparties accept, up to ${OFFERS_MAX} (0)` },
-    dividends: { type: "string", value: "N", about: "dividends on the second asset, one after another, each announced 4 s ahead (0)" },
+    offers: {
+      type: "string",
+      value: "N",
+      default: "200",
+      about: `offers per second, which their counterparties accept, up to ${OFFERS_MAX}`,
+    },
+    dividends: { type: "string", value: "N", default: "0", about: "dividends, one after another, each announced 4 s ahead" },
   },
-  help: { example: "sealstone testnet --offers 200 --dividends 3 --duration 30  # delivery versus payment, and dividends" },
+  about: "Dealers settle trades by delivery versus payment, and an issuer pays dividends.",
+  isStarted: ({ dividends }) => Number(dividends) > 0,
   parameters: { offerDeposit: 1_000_000n, noticeSeconds: 1, allowsShortNotice: true },
   plan(values, { application }) {
     const numberOf = (name: string, max: number): number =>

@@ -14,22 +14,17 @@ const OTHER_TRADERS = ["markets", "perps", "options", "lenders", "runaway", "was
 
 export const testnet: ModuleTestnet<ShardsSettings> = {
   options: {
-    shards: {
-      type: "string",
-      value: "N",
-      about: `2 to ${SHARDS_MAX} shards, with makers on two markets of which one moves; 0 for none (0)`,
-    },
-    "hot-market": {
-      type: "boolean",
-      about: "a market with 10,000 resting orders gets busy and calm in turns, and a planner moves it; needs --shards",
-    },
+    shards: { type: "string", key: "count", value: "N", default: "2", about: `shards including the hub, 2 to ${SHARDS_MAX}` },
+    "hot-market": { type: "boolean", about: "a market with 10,000 resting orders is busy and calm in turns, and a planner moves it" },
     "shard-workers": {
       type: "string",
-      value: "N",
-      about: "each validator's threads for shards, or a list such as 0,1,2 for the validators in turn (0); needs --shards",
+      key: "workers",
+      value: "N,…",
+      default: "0",
+      about: "each validator's threads for shards, or a list such as 0,1,2 for the validators in turn",
     },
   },
-  help: { example: "sealstone testnet --shards 2 --hot-market --duration 30     # a planner moves a busy market" },
+  about: "Makers quote on two markets, of which one moves between shards.",
   parametersOf: ({ operator }) => ({ count: 2, planner: operator, noticeMs: 1_500, gapMs: 2_000 }),
   plan(values, { application, kept }) {
     const count = integerOf(values.shards as string | undefined, { name: "--shards", min: 0, max: SHARDS_MAX, fallback: 0 });

@@ -9,11 +9,11 @@ const [ENTRIES_DEFAULT, ENTRIES_MAX] = [10_000, 200_000];
 
 export const testnet: ModuleTestnet<ReconcileSettings> = {
   options: {
-    reconcile: { type: "boolean", about: "a watched account pays, and is compared with an outside book at the end" },
-    breaks: { type: "string", value: "N", about: "differences that are planted between the two books (0)" },
-    "book-entries": { type: "string", value: "N", about: `entries of each book, up to ${ENTRIES_MAX} (${ENTRIES_DEFAULT})` },
+    reconcile: { type: "boolean", about: "run this workload" },
+    breaks: { type: "string", value: "N", default: "0", about: "differences to plant between the two books" },
+    "book-entries": { type: "string", value: "N", default: `${ENTRIES_DEFAULT}`, about: `entries of each book, up to ${ENTRIES_MAX}` },
   },
-  help: { example: "sealstone testnet --reconcile --breaks 60 --duration 10  # finds planted breaks among 10,000 payments" },
+  about: "An account pays, and its statement is reconciled with an outside book at the end.",
   parameters: { watchDeposit: 1_000_000n },
   plan(values, { application }) {
     const [entries, planted] = [values["book-entries"], values.breaks] as (string | undefined)[];
@@ -25,7 +25,7 @@ export const testnet: ModuleTestnet<ReconcileSettings> = {
     if (values["no-receipts"] === true)
       throw usageFailure("--no-receipts goes without --reconcile: a chain with modules always certifies results");
     const traffic = `${count} payments of a watched account`;
-    return { settings: { count, breaks }, accounts: 3, extraAssets: 0, activates: true, offOption: "no --reconcile", traffic };
+    return { settings: { count, breaks }, accounts: 3, extraAssets: 0, activates: true, offOption: "leaving out --reconcile", traffic };
   },
   workload: () => ({ options: { reconcile: true, "book-entries": "2000" } }),
   isIndependent: true,

@@ -32,7 +32,7 @@ const LIGHT = { batch: 5, everyMs: 2_000 } as const;
 
 const orFail = <Value>(call: Promise<Value>): Promise<Value> =>
   call.catch((cause: unknown) =>
-    Promise.reject(new CommandFailure("liveness", `--reconcile cannot go on: ${messageOf(cause)}`, { cause })),
+    Promise.reject(new CommandFailure("liveness", `--workload statements cannot go on: ${messageOf(cause)}`, { cause })),
   );
 
 export async function startPayments({ count, breaks }: ReconcileSettings, context: ModuleContext): Promise<ModuleRun> {

@@ -14,12 +14,14 @@ export const testnet: ModuleTestnet<PrivateSettings> = {
   options: {
     "private-transfers": {
       type: "string",
+      key: "transfers",
       value: "N",
-      about: `private transfers in each proof, up to ${capacityOf("full")}; ${capacityOf("small")} or fewer prove fast; needs o1js (0)`,
+      default: "4",
+      about: `transfers in each proof, up to ${capacityOf("full")}; ${capacityOf("small")} or fewer prove fast; needs o1js`,
     },
-    "kill-operator": { type: "boolean", about: "kill their operator during its second proof; then every owner exits" },
+    "kill-operator": { type: "boolean", about: "kill the operator during its second proof; then every owner exits" },
   },
-  help: { example: "sealstone testnet --private-transfers 2048 --duration 30  # a validity rollup" },
+  about: "Owners make private transfers in a validity rollup with zero-knowledge proofs.",
   parameters: { accountFee: 1_000n, proofEveryMs: 1_000, exitMs: 3_000 },
   plan(values, { application }) {
     const text = values["private-transfers"] as string | undefined;

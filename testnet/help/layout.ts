@@ -1,0 +1,38 @@
+/** Lays out the testnet's help, which puts commands before options. Commander wraps the lines. */
+
+import { Help } from "commander";
+import type { OptionTable } from "../../node/command/options.ts";
+
+export type Row = readonly [term: string, about: string];
+
+const COLUMNS = 100;
+/** A longer term stands on a line of its own. */
+const TERM_COLUMNS_MAX = 24;
+
+export const paragraph = (text: string): string => new Help().boxWrap(text, COLUMNS);
+
+/** A heading, and below it terms with their descriptions. */
+export function section(heading: string, rows: readonly Row[]): string {
+  const indent = 4 + Math.max(0, ...rows.map(([term]) => term.length).filter((length) => length <= TERM_COLUMNS_MAX));
+  const newLine = `\n${" ".repeat(indent)}`;
+  const lines = rows.map(([term, about]) => {
+    const start = term.length > TERM_COLUMNS_MAX ? `  ${term}${newLine}` : `  ${term}`.padEnd(indent);
+    return start + new Help().boxWrap(about, COLUMNS - indent).replaceAll("\n", newLine);
+  });
+  return [heading, ...lines].join("\n");
+}
+
+/** The options with these names, in this order. Hidden ones are left out. */
+export function optionsSection(table: OptionTable, names: readonly string[] = Object.keys(table)): string {
+  const rows = names.flatMap((name): Row[] => {
+    const { short, value, about } = table[name] ?? {};
+    return about === undefined
+      ? []
+      : [[`${short === undefined ? "" : `-${short}, `}--${name}${value === undefined ? "" : ` <${value}>`}`, about]];
+  });
+  return section("Options:", rows);
+}
+
+/** Each line is what follows `sealstone testnet`. */
+export const examplesSection = (lines: readonly string[]): string =>
+  ["Examples:", ...lines.map((line) => `  sealstone testnet ${line}`)].join("\n");
