@@ -66,5 +66,7 @@ async function printedBy(words: readonly string[]): Promise<string> {
   const args = scriptArgs(OWN_RUNTIME, join(PROJECT_ROOT, "scripts", "sealstone.ts"), words);
   const result = await runProcess({ command: process.execPath, args, cwd: PROJECT_ROOT, env: GATE_ENVIRONMENT, deadlineMs: DEADLINE_MS });
   if (result.exitCode !== 0) throw new CommandFailure("crash", `sealstone ${words.join(" ")} failed: ${result.stderr}`);
-  return result.stdout.trim();
+  // The reference also has the options that a short help leaves out.
+  const isShort = words.at(-1) === "--help" && result.stdout.includes("--help-all");
+  return isShort ? printedBy([...words.slice(0, -1), "--help-all"]) : result.stdout.trim();
 }
