@@ -2,7 +2,7 @@
  *  allowed and what may have been meant. */
 
 import process from "node:process";
-import { Command, CommanderError, Option } from "commander";
+import { Command, CommanderError, Help, Option } from "commander";
 import { meantHint } from "../../types/near.ts";
 import { CommandFailure } from "./failure.ts";
 
@@ -132,6 +132,9 @@ function npmHint(table: OptionTable): string {
   const taken = Object.keys(table).find((name) => process.env[`npm_config_${name.replaceAll("-", "_")}`] !== undefined);
   return taken === undefined ? "" : ` Npm took --${taken} for itself: put " -- " in front of the options.`;
 }
+
+/** Breaks a text of help into lines, for a command that lays out its help itself. */
+export const wrapText = (text: string, columns: number): string => new Help().boxWrap(text, columns);
 
 /** Returns the value of a required option. */
 export function required(text: string | undefined, name: string): string {

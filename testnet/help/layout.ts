@@ -1,7 +1,6 @@
-/** Lays out the testnet's help, which puts commands before options. Commander wraps the lines. */
+/** Lays out the testnet's help, which puts commands before options. */
 
-import { Help } from "commander";
-import type { OptionTable } from "../../node/command/options.ts";
+import { type OptionTable, wrapText } from "../../node/command/options.ts";
 
 export type Row = readonly [term: string, about: string];
 
@@ -9,7 +8,7 @@ const COLUMNS = 100;
 /** A longer term stands on a line of its own. */
 const TERM_COLUMNS_MAX = 24;
 
-export const paragraph = (text: string): string => new Help().boxWrap(text, COLUMNS);
+export const paragraph = (text: string): string => wrapText(text, COLUMNS);
 
 /** A heading, and below it terms with their descriptions. */
 export function section(heading: string, rows: readonly Row[]): string {
@@ -17,7 +16,7 @@ export function section(heading: string, rows: readonly Row[]): string {
   const newLine = `\n${" ".repeat(indent)}`;
   const lines = rows.map(([term, about]) => {
     const start = term.length > TERM_COLUMNS_MAX ? `  ${term}${newLine}` : `  ${term}`.padEnd(indent);
-    return start + new Help().boxWrap(about, COLUMNS - indent).replaceAll("\n", newLine);
+    return start + wrapText(about, COLUMNS - indent).replaceAll("\n", newLine);
   });
   return [heading, ...lines].join("\n");
 }
