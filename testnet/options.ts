@@ -265,7 +265,7 @@ function requireValidCombination(options: TestnetOptions, values: Values): void 
   if (options.noBids && options.builders === 0)
     throw new CommandFailure("usage", "--no-bids needs --builders: without them there are none");
   if (options.killBuilders && options.killOne) {
-    throw new CommandFailure("usage", "--kill-one and --kill-builders exclude each other: give one of them");
+    throw new CommandFailure("usage", "--kill-one and --kill-builders exclude each other: one of them at a time");
   }
   if (options.killBuilders && (options.builders === 0 || options.durationMs === undefined)) {
     throw new CommandFailure("usage", "--kill-builders needs --builders and --duration: it kills them half-way through the run");

@@ -9,8 +9,8 @@ import { REVISION_OPTION, type RevisionChoice, revisionChoiceOf } from "../../no
 import { applicationChoiceOf } from "../../node/modules/application_option.ts";
 import { VALIDATORS_MAX } from "../../types/limits.ts";
 import { CLUSTERS_OPTION, type ClustersChoice, clustersOf } from "../clusters/options.ts";
-import type { ApplicationName } from "../network_files.ts";
 import { examplesSection, optionsSection, paragraph } from "../help/layout.ts";
+import type { ApplicationName } from "../network_files.ts";
 import { SIGNATURES_OPTION, type SignaturesChoice, signaturesOf } from "../signatures_option.ts";
 import { FIRST_PORTS, type Ports, perHostOf } from "./placement.ts";
 
