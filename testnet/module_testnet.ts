@@ -18,7 +18,7 @@ import type { VenueTraffic } from "./venue/traffic.ts";
 /** The export of a module's `sim/testnet/index.ts`. That file loads before the first block, so it imports its traffic lazily. It may
  *  export any part of this, such as `parameters` alone. */
 export interface ModuleTestnet<Settings = unknown> extends AcrossHooks {
-  /** TN39: the keys of its workload. The first one switches the traffic on. */
+  /** TN41: the keys of its workload. The first one switches the traffic on. */
   readonly options: WorkloadOptions;
   /** One sentence for `testnet workloads`. */
   readonly about: string;

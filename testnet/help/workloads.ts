@@ -1,4 +1,4 @@
-/** `sealstone testnet workloads`: lists what the modules declare for `--workload` (TN39). */
+/** `sealstone testnet workloads`: lists what the modules declare for `--workload` (TN41). */
 
 import { JSON_OPTION, readOptions } from "../../node/command/options.ts";
 import type { TestnetModule } from "../module_testnet.ts";

@@ -52,7 +52,7 @@ export const describeWorkload = ({ running, leftOut }: Workload): readonly strin
   ...Object.entries(leftOut).map(([name, reason]) => `left out: ${name} (${reason})`),
 ];
 
-/** TN39: switches on each named workload that nothing else has. Later modules come first, since they may start earlier ones. */
+/** TN41: switches on each named workload that nothing else has. Later modules come first, since they may start earlier ones. */
 function withDefaults(named: readonly TestnetModule[], given: Values, network: PlannedNetwork): Values {
   const values = { ...given };
   for (const { options = {}, isStarted } of named.toReversed()) {

@@ -1,4 +1,4 @@
-/** TN39 `--workload NAME:key=value,…` sets the options that the module NAME declares. An option's own name is a hidden flag, and is how
+/** TN41 `--workload NAME:key=value,…` sets the options that the module NAME declares. An option's own name is a hidden flag, and is how
  *  the module's plan reads it and names it in messages. This file translates in both directions. */
 
 import { CommandFailure, usageFailure } from "../../node/command/failure.ts";

@@ -12,7 +12,7 @@ const modules = await loadTestnetModules(MODULES);
 const optionsOf = (line: string) => (parseOptions(line.split(" "), "node", modules) as { readonly options: TestnetOptions }).options;
 const asOptions = (workloads: string): string => workloads.replace(/(^| )/g, "$1--workload ");
 
-t.test("TN39: a workload gives exactly the options that its flags give", async (t) => {
+t.test("TN41: a workload gives exactly the options that its flags give", async (t) => {
   for (const [workloads, flags] of [
     ["markets", "--markets 2"],
     ["markets:takers=3,dust,auction-ms=500,bug=true", "--markets 2 --takers 3 --dust --auction-ms 500 --flaw"],
@@ -31,7 +31,7 @@ t.test("TN39: a workload gives exactly the options that its flags give", async (
     t.strictSame(optionsOf(asOptions(workloads)), optionsOf(flags), workloads);
 });
 
-t.test("TN39: a name alone starts its traffic, and the listed defaults are those that apply", async (t) => {
+t.test("TN41: a name alone starts its traffic, and the listed defaults are those that apply", async (t) => {
   // These two need optional packages.
   for (const { name, keys } of workloadsOf(modules).filter((each) => each.name !== "validity" && each.name !== "blobs")) {
     const line = `--clusters 2 --workload ${name}`;
@@ -46,12 +46,12 @@ t.test("TN39: a name alone starts its traffic, and the listed defaults are those
   }
 });
 
-t.test("TN39: lists and file names keep their commas, colons and equals signs", async (t) => {
+t.test("TN41: lists and file names keep their commas, colons and equals signs", async (t) => {
   const { values } = readWorkloads(modules, { workload: ["oracles:prices=a:b=c,d.csv,prices-columns=BTC,feeds, lying = 1,"] });
   t.match(values, { prices: "a:b=c,d.csv", "prices-columns": "BTC,feeds", lying: "1" });
 });
 
-t.test("TN39: mistakes are named with workloads and keys, and get a suggestion", async (t) => {
+t.test("TN41: mistakes are named with workloads and keys, and get a suggestion", async (t) => {
   for (const [line, message] of [
     ["--workload market", /^there is no workload "market" \(did you mean "markets"\?\)/],
     ["--workload perps", /did you mean "margin"/],
@@ -70,13 +70,13 @@ t.test("TN39: mistakes are named with workloads and keys, and get a suggestion",
     t.throws(() => optionsOf(line), { code: "usage", message }, line);
 });
 
-t.test("TN39: startTestnet takes one workload or several", async (t) => {
+t.test("TN41: startTestnet takes one workload or several", async (t) => {
   const { modulePlans } = optionsOf("--markets 1 --flood");
   t.strictSame(embeddedPlanOf({ workload: ["markets:count=1", "flood"] }, modules).modulePlans, modulePlans);
   t.strictSame(embeddedPlanOf({ workload: "flood" }, modules).modulePlans, modulePlans.slice(0, 1));
 });
 
-t.test("TN39: testnet workloads lists each module with traffic, with a sentence and distinct keys", async (t) => {
+t.test("TN41: testnet workloads lists each module with traffic, with a sentence and distinct keys", async (t) => {
   const { workloads } = JSON.parse(listWorkloads(["--json"], modules)) as {
     readonly workloads: readonly { name: string; about: string; keys: readonly { key: string }[] }[];
   };
