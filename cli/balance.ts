@@ -1,4 +1,4 @@
-/** `sealstone balance`: what an account can spend, verified against a state root that the validators certified. */
+/** `sealstone account balance`: what an account can spend, verified against a state root that the validators certified. */
 
 import type { Command } from "commander";
 import type { AccountId, Balance, Client } from "../client/index.ts";
@@ -17,13 +17,13 @@ interface BalanceOptions extends TrustChoice, SignerChoice, JsonChoice {
 /** Each asset costs a request, since no route lists the assets of an account. */
 const ASSETS_MAX = 64;
 
-export function addBalance(program: Command): void {
-  const command = program
+export function addBalance(parent: Command): void {
+  const command = parent
     .command("balance")
     .description("show the balances of an account, as the validators certified them")
     .argument("[account]", "64 hex digits, or on a testnet the index of a funded account; default: the account of --seed-file")
     .option("--asset <asset>", "a symbol such as USD, or an asset's number; default: every asset that the account has")
-    .option("--seed-file <file>", "a file of `sealstone keys`, or a key file with SEALSTONE_PASSPHRASE; default: SEALSTONE_SEED")
+    .option("--seed-file <file>", "a file of `sealstone account create`, or a key file with SEALSTONE_PASSPHRASE; default: SEALSTONE_SEED")
     .addOption(fromOption());
   withTrustOptions(command).action(async (given: string | undefined, options: BalanceOptions) => {
     if (given !== undefined && (options.seedFile ?? options.from) !== undefined)
@@ -47,7 +47,7 @@ export function addBalance(program: Command): void {
     });
     const table = formatTable(balances.map(rowOf), { right: [0] });
     const isTrader = (await rpcOf(options).subaccount({ owner: account, number: 0 })).ok;
-    const lines = isTrader ? [table, "Money that is deposited in the markets comes on top: see `sealstone orders`."] : [table];
+    const lines = isTrader ? [table, "Money that is deposited in the markets comes on top: see `sealstone spot orders`."] : [table];
     const { locked } = (await tryDeposits(client, account)) ?? {};
     const hasLocked = locked !== undefined && locked.rows > 0;
     if (hasLocked) lines.push(`The node reports ${locked.text} locked in deposits, which come back when their rows are removed.`);

@@ -21,8 +21,7 @@ const membersSchema = select(membersRoute.response, ["epoch", "validatorSetHash"
 export function addCheckpoint(program: Command): void {
   program
     .command("checkpoint")
-    .helpGroup(HELP_GROUPS.chain)
-    .summary("print a checkpoint from which a new node or light client can start")
+    .helpGroup(HELP_GROUPS.venue)
     .description("Print the newest final block of a node that you trust, as the checkpoint for the configuration of a new node.")
     .option("--client", "print the validator set and the time instead, for a light client or a gateway")
     .addOption(nodeOption())

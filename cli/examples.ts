@@ -1,9 +1,10 @@
-/** The examples at the end of each small command's `--help`, by its name, or by its parent's name and its own. Words in capitals are placeholders. */
+/** The examples at the end of each small command's `--help`, by its full name. Words in capitals are placeholders. */
 
 export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
-  sealstone: ["testnet up", "why --node http://127.0.0.1:8080", "complete bash"],
+  "": ["testnet up", "account balance 0", "why --node http://127.0.0.1:8080"],
+  account: ["account create --out alice.seed", "account faucet --seed-file alice.seed", "account balance --seed-file alice.seed"],
   checkpoint: ["checkpoint --node https://v0.example", "checkpoint --client --node https://v0.example"],
-  faucet: ["faucet ACCOUNT", "faucet ACCOUNT 12.5 ETH", "faucet --seed-file alice.seed"],
+  "account faucet": ["account faucet ACCOUNT", "account faucet ACCOUNT 12.5 ETH", "account faucet --seed-file alice.seed"],
   fix: [
     "fix --data fix-data --from 5",
     "fix --data fix-data --seed-file agent.seed --cancel-on-disconnect",
@@ -11,7 +12,7 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
   ],
   init: ["init", "init my-application", "init my-venue --venue"],
   install: ["install validity blobs", "install genesis.json plan.json", "install --check --node https://v0.example", "install pg"],
-  keys: ["keys --out alice.seed"],
+  "account create": ["account create --out alice.seed"],
   module: [
     "module list",
     "module names --help",
@@ -30,18 +31,22 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
     "pay 12.50 USD --seed-file alice.seed --to NEW_ACCOUNT --open",
     "pay --amount 500 --seed-file alice.seed --to ACCOUNT --sealed --prove --chain CHAIN_ID",
   ],
-  balance: ["balance 0", "balance ACCOUNT --asset USD --chain CHAIN_ID", "balance --seed-file alice.seed --json"],
+  "account balance": [
+    "account balance 0",
+    "account balance ACCOUNT --asset USD --chain CHAIN_ID",
+    "account balance --seed-file alice.seed --json",
+  ],
   query: ["query status", "query block 12", "query account ACCOUNT --asset 1", "query history ACCOUNT --count 10"],
   store: ["store info data"],
-  info: ["store info data"],
-  check: ["store check data"],
-  backup: ["store backup data /backups/monday"],
-  restore: ["store restore /backups/monday data"],
+  "store info": ["store info data"],
+  "store check": ["store check data"],
+  "store backup": ["store backup data /backups/monday"],
+  "store restore": ["store restore /backups/monday data"],
   upgrade: ["upgrade show"],
   "upgrade plan": ["upgrade plan markets --height +100000 --out plan.json", "upgrade plan --venue venue.yaml"],
-  sign: ["upgrade sign plan.json --config v0/config.json --out v0.sig.json"],
-  submit: ["upgrade submit v0.sig.json v1.sig.json v2.sig.json --seed-file alice.seed"],
-  show: ["upgrade show", "upgrade show plan.json v0.sig.json v1.sig.json"],
+  "upgrade sign": ["upgrade sign plan.json --config v0/config.json --out v0.sig.json"],
+  "upgrade submit": ["upgrade submit v0.sig.json v1.sig.json v2.sig.json --seed-file alice.seed"],
+  "upgrade show": ["upgrade show", "upgrade show plan.json v0.sig.json v1.sig.json"],
   watch: ["watch", "watch --from 1 --count 100 --json"],
   why: ["why", "why --height 1200"],
 };

@@ -1,4 +1,4 @@
-/** `sealstone faucet`: funds an account on a testnet. */
+/** `sealstone account faucet`: funds an account on a testnet. */
 
 import process from "node:process";
 import type { Command } from "commander";
@@ -7,7 +7,6 @@ import { readAccount } from "../node/cli/account.ts";
 import { answered, baseUrlOf, type NodeChoice, nameOf, nodeOption, REQUEST_DEADLINE_MS } from "../node/cli/node_option.ts";
 import { resolveAccount } from "../node/cli/testnet_account.ts";
 import { CommandFailure, usageFailure } from "../node/command/failure.ts";
-import { HELP_GROUPS } from "../node/command/help_groups.ts";
 import { type JsonChoice, printResult } from "../node/command/result.ts";
 import { FAUCET_AMOUNT } from "../types/rpc/faucet.ts";
 
@@ -16,16 +15,15 @@ interface FaucetOptions extends NodeChoice, JsonChoice {
   readonly seedFile?: string;
 }
 
-export function addFaucet(program: Command): void {
-  program
+export function addFaucet(parent: Command): void {
+  parent
     .command("faucet")
-    .helpGroup(HELP_GROUPS.develop)
     .description("send test funds to an account on a testnet, and open the account if needed")
     .argument("[account]", "who gets them, as 64 hex digits; leave it out with --to, --seed-file or SEALSTONE_SEED")
     .argument("[amount]", `a decimal in whole units, at most ${FAUCET_AMOUNT.max} (${FAUCET_AMOUNT.default})`)
     .argument("[asset]", "a symbol or a number (every asset of the testnet)")
     .option("--to <account>", "the account, as for pay")
-    .option("--seed-file <file>", "your own account, as `sealstone keys` makes it (otherwise SEALSTONE_SEED)")
+    .option("--seed-file <file>", "your own account, as `sealstone account create` makes it (otherwise SEALSTONE_SEED)")
     .addOption(nodeOption())
     .action(async (_account: unknown, _amount: unknown, _asset: unknown, options: FaucetOptions, { args }: Command) => {
       const receipt = await fund(args, options);

@@ -38,7 +38,8 @@ const TSCONFIG = {
 export function addInit(program: Command): void {
   program
     .command("init [directory]")
-    .helpGroup(HELP_GROUPS.develop)
+    .helpGroup(HELP_GROUPS.application)
+    .summary("create a project with an application of your own, or with a venue")
     .description("create a project with an application of your own, or with a venue")
     .option("--bots", "write a market maker and a backstop for perpetuals instead")
     .addOption(new Option("--rollup", "write a rollup that follows a namespace instead").conflicts("bots"))

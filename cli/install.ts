@@ -31,8 +31,7 @@ type Modules = readonly { readonly id: number }[];
 export function addInstall(program: Command, ending: Ending): void {
   program
     .command("install")
-    .helpGroup(HELP_GROUPS.network)
-    .summary("install the optional packages that a chain or a command needs")
+    .helpGroup(HELP_GROUPS.venue)
     .description(
       "Install the optional packages that a chain or a command needs, in their pinned versions and without install scripts. Without arguments, list them.",
     )

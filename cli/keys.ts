@@ -1,19 +1,17 @@
-/** `sealstone keys`: a new account. Its seed goes to a file that only its owner can read, and is never printed. */
+/** `sealstone account create`: a new account. Its seed goes to a file that only its owner can read, and is never printed. */
 
 import { writeFileSync } from "node:fs";
 import type { Command } from "commander";
 import { accountFromSeed, generateSeed } from "../client/index.ts";
 import { CommandFailure, messageOf, systemCodeOf } from "../node/command/failure.ts";
-import { HELP_GROUPS } from "../node/command/help_groups.ts";
 import { type JsonChoice, printResult } from "../node/command/result.ts";
 import { assert } from "../types/assert.ts";
 import { toHex } from "../types/bytes.ts";
 
-export function addKeys(program: Command): void {
-  program
-    .command("keys")
-    .helpGroup(HELP_GROUPS.accounts)
-    .description("create an account that can pay and trade (for a validator, see keygen)")
+export function addKeys(parent: Command): void {
+  parent
+    .command("create")
+    .description("create an account that can pay and trade (for a validator's keys, see validator keygen)")
     .requiredOption("--out <file>", "the new file for the account's secret seed; only you can read it, and it is never replaced")
     .action(({ out, json }: JsonChoice & { readonly out: string }) => {
       const seed = generateSeed();

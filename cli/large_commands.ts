@@ -7,6 +7,8 @@ export interface LargeCommand {
   readonly name: string;
   readonly purpose: string;
   readonly group: HelpGroup;
+  /** The first screen of help gives it a line of its own, lists only its name, or hides it as an earlier name. */
+  readonly listing: "line" | "name" | "hidden";
   readonly before: readonly string[];
   readonly options: () => Promise<OptionTable>;
   readonly run: () => Promise<unknown>;
@@ -16,7 +18,8 @@ export const LARGE_COMMANDS: readonly LargeCommand[] = [
   {
     name: "testnet",
     purpose: "run a local network, and inject faults into it",
-    group: HELP_GROUPS.develop,
+    group: HELP_GROUPS.cluster,
+    listing: "line",
     before: [],
     options: async () => {
       const { MODULES } = await import("../modules/index.ts");
@@ -28,7 +31,8 @@ export const LARGE_COMMANDS: readonly LargeCommand[] = [
   {
     name: "chaos",
     purpose: "run fault scenarios, and check safety and liveness",
-    group: HELP_GROUPS.develop,
+    group: HELP_GROUPS.cluster,
+    listing: "line",
     before: [],
     options: async () => (await import("../testnet/chaos/options.ts")).CHAOS_OPTIONS,
     run: () => import("../scripts/chaos.ts"),
@@ -36,7 +40,8 @@ export const LARGE_COMMANDS: readonly LargeCommand[] = [
   {
     name: "simulate",
     purpose: "run clusters in the deterministic simulator",
-    group: HELP_GROUPS.develop,
+    group: HELP_GROUPS.cluster,
+    listing: "line",
     before: [],
     options: async () => (await import("../simulator/options.ts")).SIMULATE_OPTIONS,
     run: () => import("../scripts/simulate.ts"),
@@ -44,15 +49,17 @@ export const LARGE_COMMANDS: readonly LargeCommand[] = [
   {
     name: "validator",
     purpose: "run a validator or full node, or change the validator set",
-    group: HELP_GROUPS.network,
+    group: HELP_GROUPS.venue,
+    listing: "line",
     before: [],
     options: async () => (await import("../node/operator/command_line.ts")).RUN_OPTIONS,
     run: () => import("../scripts/validator.ts"),
   },
   {
     name: "keygen",
-    purpose: "create a validator's keys (for an account, see keys)",
-    group: HELP_GROUPS.network,
+    purpose: "create a validator's keys",
+    group: HELP_GROUPS.venue,
+    listing: "hidden",
     before: ["keygen"],
     options: async () => (await import("../node/operator/command_line.ts")).KEYGEN_OPTIONS,
     run: () => import("../scripts/validator.ts"),
@@ -60,7 +67,8 @@ export const LARGE_COMMANDS: readonly LargeCommand[] = [
   {
     name: "genesis",
     purpose: "create a genesis from the validators' public keys",
-    group: HELP_GROUPS.network,
+    group: HELP_GROUPS.venue,
+    listing: "name",
     before: ["genesis"],
     options: async () => (await import("../node/operator/command_line.ts")).GENESIS_OPTIONS,
     run: () => import("../scripts/validator.ts"),
@@ -68,7 +76,8 @@ export const LARGE_COMMANDS: readonly LargeCommand[] = [
   {
     name: "builder",
     purpose: "run or register a block builder",
-    group: HELP_GROUPS.network,
+    group: HELP_GROUPS.venue,
+    listing: "name",
     before: [],
     options: async () => (await import("../node/builder/command_line.ts")).RUN_OPTIONS,
     run: () => import("../scripts/builder.ts"),

@@ -12,7 +12,7 @@ import { answered, baseUrlOf, describeFailure, type NodeChoice, nameOf, REQUEST_
 import { readSigner } from "../node/cli/testnet_account.ts";
 import { CommandFailure, usageFailure } from "../node/command/failure.ts";
 import { HELP_GROUPS } from "../node/command/help_groups.ts";
-import { asksForHelp } from "../node/command/options.ts";
+import { asksForHelp, wrapped } from "../node/command/options.ts";
 import { chooseFormat, formatTable, type JsonChoice, printResult } from "../node/command/result.ts";
 import type { Named } from "../types/modules/declaration.ts";
 import { declarationFromJson } from "../types/modules/declaration_json.ts";
@@ -26,7 +26,7 @@ interface ModuleOptions extends TrustChoice, JsonChoice {}
 
 export function addModule(program: Command, ending: Ending): void {
   withTrustOptions(program.command("module"))
-    .helpGroup(HELP_GROUPS.chain)
+    .helpGroup(HELP_GROUPS.application)
     .summary("list the chain's modules, and call them")
     .description(
       "List the chain's modules, send their operations, read their tables and events, and run their queries. With --text, a pipe gets what a terminal gets.",
@@ -53,7 +53,7 @@ export function addModule(program: Command, ending: Ending): void {
       const parent = new Command(`sealstone module ${name}`).copyInheritedSettings(command).helpOption("-h, --help");
       addMembers(parent, session, ending);
       const prices = words.length === 0 || asksForHelp(words) ? await session.describeDeposits() : undefined;
-      if (prices !== undefined) parent.addHelpText("afterAll", `\n${printable(prices)}`);
+      if (prices !== undefined) parent.addHelpText("afterAll", `\n${wrapped(printable(prices))}`);
       await parent.parseAsync(words.length === 0 ? ["--help"] : words, { from: "user" });
     });
 }

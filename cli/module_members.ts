@@ -8,7 +8,7 @@ import type { Ending } from "../node/cli/commands.ts";
 import { warn } from "../node/cli/outcome.ts";
 import { fromOption } from "../node/cli/testnet_account.ts";
 import { EXIT_CODES, usageFailure } from "../node/command/failure.ts";
-import { TEXT_OPTION } from "../node/command/options.ts";
+import { TEXT_OPTION, wrapped } from "../node/command/options.ts";
 import { chooseFormat, type JsonChoice, printResult } from "../node/command/result.ts";
 import { toHex } from "../types/bytes.ts";
 import type { Fields, Layout, ModuleApi, Named, TableApi, Values } from "../types/modules/declaration.ts";
@@ -30,7 +30,7 @@ const TAKEN_EVERYWHERE = ["node", "chain", "checkpoint", "json", "help", "versio
 
 export function addMembers(parent: Command, session: ModuleSession, ending: Ending): void {
   const { api, reader } = session;
-  const errors = Object.values(api.errors).map(({ name, advice }) => `\n  ${name}: ${printable(advice)}`);
+  const errors = Object.values(api.errors).map(({ name, advice }) => wrapped(`\n  ${name}: ${printable(advice)}`));
   parent
     .description(`The module "${api.name}", version ${api.version}. Each command also takes --node, --chain and --checkpoint.`)
     .helpCommand(false);

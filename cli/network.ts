@@ -11,7 +11,8 @@ import type { InitOptions } from "./network_init.ts";
 export function addNetwork(program: Command): void {
   const init = program
     .command("network")
-    .helpGroup(HELP_GROUPS.network)
+    .helpGroup(HELP_GROUPS.venue)
+    .summary("create the keys, genesis and configurations of a new network")
     .description("create the keys, genesis and configurations of a new network")
     .command("init")
     .summary("write one folder for each host")

@@ -139,5 +139,5 @@ function useSteps(network: NetworkSummary, { directory }: Given): readonly strin
   const seedFile = account === null ? "FILE" : isLocal(network) ? quoted(join(directory, account.seedFile)) : account.seedFile;
   const pay = `pay 5 --to ACCOUNT --open${sealing ? " --sealed" : ""} --seed-file ${seedFile} ${node}`;
   const copy = account === null || isLocal(network) ? "" : ` from there, with a copy of ${account.seedFile}`;
-  return [check, withCommands(`Create an account, and pay it${copy}:`, ["keys --out bob.seed", pay])];
+  return [check, withCommands(`Create an account, and pay it${copy}:`, ["account create --out bob.seed", pay])];
 }

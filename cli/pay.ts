@@ -29,13 +29,17 @@ export function addPay(program: Command, ending: Ending): void {
   const command = program
     .command("pay")
     .alias("tx")
+    .summary("pay an account")
     .description("pay an account, and wait until the payment is executed")
     .argument("[amount]", "a decimal in whole units, such as 12.50")
     .argument("[asset]", "a symbol such as USD, or an asset's number; default: the chain's fee asset")
     .requiredOption("--to <account>", "the payee: 64 hex digits, or on a testnet the index of a funded account")
     .option("--amount <units>", "in place of the argument: a whole number of the asset's smallest units")
     .option("--asset <asset>", "in place of the argument: a symbol or a number")
-    .option("--seed-file <file>", "the payer: a file of `sealstone keys`, or a key file with SEALSTONE_PASSPHRASE; default: SEALSTONE_SEED")
+    .option(
+      "--seed-file <file>",
+      "the payer: a file of `sealstone account create`, or a key file with SEALSTONE_PASSPHRASE; default: SEALSTONE_SEED",
+    )
     .addOption(fromOption())
     .option("--reference <number>", "your number for the payment, below 2^53; needs a chain with the module statements")
     .option("--open", "open the payee's account in this asset if it has none; you pay the deposit")

@@ -1,13 +1,14 @@
 /** The small commands of `sealstone`: an account's keys, payments, questions to a node, and the commands of modules. */
 
+import process from "node:process";
 import tab from "@bomb.sh/tab/commander";
-import { Command, CommanderError, Help, Option } from "commander";
+import { Command, CommanderError, Option } from "commander";
 import { MODULES } from "../modules/index.ts";
-import { type Ending, loadCommands, type ModuleCommands } from "../node/cli/commands.ts";
+import { type EarlierNames, type Ending, loadCommands, type ModuleCommands, withCurrentName } from "../node/cli/commands.ts";
 import { findNode } from "../node/cli/node_option.ts";
 import { EXIT_CODES } from "../node/command/failure.ts";
 import { HELP_GROUPS } from "../node/command/help_groups.ts";
-import { type OptionTable, TEXT_OPTION, withOptions, withoutPasswords } from "../node/command/options.ts";
+import { examplesText, helpWidthOf, type OptionTable, TEXT_OPTION, withOptions, withoutPasswords } from "../node/command/options.ts";
 import { manualPath } from "../node/command/paths.ts";
 import { chooseFormat } from "../node/command/result.ts";
 import { softwareVersion } from "../node/rpc/software.ts";
@@ -34,10 +35,12 @@ export async function runProgram(args: readonly string[]): Promise<number> {
   // Only shell completion needs these options, and loading them is slow.
   const options = args[0] === "complete" ? await Promise.all(LARGE_COMMANDS.map((command) => command.options())) : [];
   try {
-    await createProgram(ending, options, await loadCommands(MODULES))
+    const modules = await loadCommands(MODULES);
+    const program = createProgram(ending, options, modules);
+    await program
       .hook("preAction", (_, command) => chooseFormat(command.opts()))
       .hook("preAction", (_, command) => findNode(command))
-      .parseAsync(args.length === 0 ? ["--help"] : [...args], { from: "user" });
+      .parseAsync(lineOf(args, program, earlierNamesOf(modules)), { from: "user" });
   } catch (error) {
     // Commander has already printed the error, or the requested output.
     if (error instanceof CommanderError) return error.exitCode === 0 ? EXIT_CODES.ok : EXIT_CODES.usage;
@@ -57,70 +60,93 @@ export function createProgram(ending: Ending, options: readonly OptionTable[], m
   // It comes first in its group, because it is the way in.
   addNetwork(program);
   // Never run from here: `scripts/sealstone.ts` hands over first. They are named for help, suggestions and completion.
-  for (const [index, { name, purpose, group }] of LARGE_COMMANDS.entries())
-    withOptions(program.command(name).description(purpose).helpGroup(group), options[index] ?? {});
-  program.commandsGroup(HELP_GROUPS.accounts);
-  for (const add of [
-    addInit,
-    addFaucet,
-    addKeys,
-    addPay,
-    addBalance,
-    addQuery,
-    addWatch,
-    addWhy,
-    addCheckpoint,
-    addModule,
-    addUpgrade,
-    addStore,
-    addInstall,
-  ])
-    add(program, ending);
-  // The default for the commands of modules.
+  for (const [index, { name, purpose, group, listing }] of LARGE_COMMANDS.entries()) {
+    if (listing === "hidden") continue;
+    const command = withOptions(program.command(name).description(purpose).helpGroup(group), options[index] ?? {});
+    if (listing === "line") command.summary(purpose);
+  }
+  // The default, also for the commands of modules.
   program.commandsGroup(HELP_GROUPS.trading);
+  const about = "create an account, show its balances, or get test funds";
+  const account = program.command("account").summary(about).description(about);
+  for (const add of [addKeys, addBalance, addFaucet]) add(account);
+  for (const add of [addInit, addPay, addModule, addQuery, addWatch, addUpgrade, addWhy, addCheckpoint, addStore, addInstall])
+    add(program, ending);
   for (const { add } of modules) add?.(program, ending);
   addFix(program, ending);
-  program.commandsGroup(HELP_GROUPS.other).helpCommand("help [command]", "show the help of a command");
+  program.commandsGroup(HELP_GROUPS.application).helpCommand("help [command]", "show the help of a command");
   addWhatAllHave(program, Object.assign({}, EXAMPLES, ...modules.map(({ examples }) => examples)));
   program.addHelpText("after", `\nThe manual: ${manualPath("index.md")}.`);
   // In a shell's start file: source <(sealstone complete bash).
   tab(program);
   program.commands.at(-1)?.description("print a completion script for bash, zsh, fish or powershell");
   for (const command of program.commands) command.exitOverride();
-  hidePasswords(program);
-  return program.configureHelp({ groupItems: groupInOrder, subcommandTerm: (command) => command.name() });
+  configureOutput(program);
+  return program.configureHelp({ formatHelp: formatFirstScreen });
 }
 
-/** Commander orders groups by their first command. */
-function groupInOrder<Item extends Command | Option>(all: Item[], visible: Item[], groupOf: (item: Item) => string): Map<string, Item[]> {
-  const order: readonly string[] = Object.values(HELP_GROUPS);
-  return new Map([...new Help().groupItems(all, visible, groupOf)].sort(([a], [b]) => order.indexOf(a) - order.indexOf(b)));
+/** All released names that help hides. `keygen` never gets here, because it is a large command. */
+export const earlierNamesOf = (modules: readonly ModuleCommands[]): EarlierNames =>
+  Object.assign(
+    { keys: "account create", balance: "account balance", faucet: "account faucet", keygen: "validator keygen" },
+    ...modules.map(({ earlierNames }) => earlierNames),
+  );
+
+/** Returns the line to parse. Commander's `help` reads only one word, so `help spot buy` becomes `spot buy --help`. */
+function lineOf(args: readonly string[], program: Command, names: EarlierNames): readonly string[] {
+  if (args.length === 0) return ["--help"];
+  if (args[0] !== "help") return withCurrentName(args, names);
+  const words = withCurrentName(args.slice(1), names);
+  const isNoun = program.commands.some((command) => command.name() === words[0] && command.commands.length > 0);
+  return isNoun ? [...words, "--help"] : args;
 }
 
-function hidePasswords(command: Command): void {
-  command.configureOutput({ outputError: (text, write) => write(withoutPasswords(text)) });
-  for (const each of command.commands) hidePasswords(each);
+const NAME_COLUMNS = 11;
+
+/** `sealstone --help`. A command with a summary gets a line, and the others of its group share one. */
+function formatFirstScreen(program: Command): string {
+  const rowOf = (name: string, text: string): string => `  ${name.padEnd(NAME_COLUMNS)}${text}`;
+  const sections = Object.values(HELP_GROUPS).flatMap((heading) => {
+    const commands = program.commands.filter((command) => command.helpGroup() === heading);
+    const rows = commands.filter((command) => command.summary() !== "").map((command) => rowOf(command.name(), command.summary()));
+    const others = commands.flatMap((command) => (command.summary() === "" ? command.name() : [])).join(", ");
+    if (others !== "") rows.push(rows.length === 0 ? `  ${others}` : rowOf("also:", others));
+    return rows.length === 0 ? [] : [heading, ...rows].join("\n");
+  });
+  return `${["Usage: sealstone [--version] [--help] <command>", program.description(), ...sections].join("\n\n")}\n`;
+}
+
+function configureOutput(command: Command): void {
+  command.configureOutput({
+    outputError: (text, write) => write(withoutPasswords(text)),
+    getOutHelpWidth: () => helpWidthOf(process.stdout),
+    getErrHelpWidth: () => helpWidthOf(process.stderr),
+  });
+  for (const each of command.commands) configureOutput(each);
 }
 
 /** Beside those with `--raw`, these print something else in a pipe than on a terminal. */
-const SWITCHING = ["checkpoint", "keys", "pay", "query", "store", "upgrade", "why"];
+const SWITCHING = ["account create", "checkpoint", "pay", "query", "store", "upgrade", "why"];
 
 /** The other commands always print text. They take the option too, without listing it. */
 function addTextOption(command: Command): void {
-  const isListed = command.options.some(({ long }) => long === "--raw") || SWITCHING.includes(topOf(command).name());
+  const isListed = command.options.some(({ long }) => long === "--raw") || SWITCHING.some((name) => isWithin(command, name));
   command.addOption(new Option("--text", TEXT_OPTION.about).conflicts("raw").hideHelp(!isListed));
 }
 
-const topOf = (command: Command): Command => (command.parent?.parent == null ? command : topOf(command.parent));
+/** The words after `sealstone`, such as "spot buy". */
+const fullNameOf = (command: Command): string => (command.parent === null ? "" : `${fullNameOf(command.parent)} ${command.name()}`.trim());
+
+const isWithin = (command: Command, name: string): boolean => `${fullNameOf(command)} `.startsWith(`${name} `);
 
 /** Adds `--json` and `--text` to every command, and its examples. */
 function addWhatAllHave(command: Command, byName: typeof EXAMPLES): void {
-  if (LARGE_COMMANDS.some(({ name }) => name === command.name()) && command.parent?.parent === null) return;
-  const examples = byName[`${command.parent?.name()} ${command.name()}`] ?? byName[command.name()];
-  if (examples !== undefined) command.addHelpText("after", `\nExamples:\n${examples.map((line) => `  sealstone ${line}`).join("\n")}`);
+  if (LARGE_COMMANDS.some(({ name }) => name === fullNameOf(command))) return;
+  const examples = byName[fullNameOf(command)];
+  if (examples !== undefined) command.addHelpText("after", `\n${examplesText(examples.map((line) => `sealstone ${line}`))}`);
   const lacksJson = command.commands.length === 0 && !command.options.some(({ long }) => long === "--json");
   if (lacksJson) command.option("--json", "print JSON");
   // `module` reads it itself, because a module's field may have that name.
-  if (command.commands.length === 0 && topOf(command).name() !== "module") addTextOption(command);
+  if (command.commands.length === 0 && !isWithin(command, "module")) addTextOption(command);
   for (const each of command.commands) addWhatAllHave(each, byName);
 }

@@ -25,7 +25,8 @@ const SUBJECTS: Readonly<Record<string, { readonly needs: string | undefined; re
 export function addQuery(program: Command): void {
   program
     .command("query")
-    .helpGroup(HELP_GROUPS.chain)
+    .helpGroup(HELP_GROUPS.application)
+    .summary("look up a node's status, a block, a transaction or an account")
     .description("look up a node's status, a block, a transaction or an account")
     .addArgument(new Argument("<subject>", "what to look up").choices([...Object.keys(SUBJECTS), "account", "history", "beaten"]))
     .argument("[name]", "the height, hash or account id; for beaten, EPOCH:VIEW")

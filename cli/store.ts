@@ -16,7 +16,7 @@ const AFTER_RESTORE =
   "`sealstone validator rotate` when it has caught up. Other chains: start it once with --resume-signing";
 
 export function addStore(program: Command): void {
-  const store = program.command("store").helpGroup(HELP_GROUPS.network).description("check, back up or restore a node's data directory");
+  const store = program.command("store").helpGroup(HELP_GROUPS.venue).description("check, back up or restore a node's data directory");
   store
     .command("info <directory>")
     .description("show the heights, snapshots and size of a data directory; the node may be running")

@@ -38,7 +38,7 @@ const APPLICATION = ["--application <file>", "your own application, if a plan fi
 export function addUpgrade(program: Command, ending: Ending): void {
   const upgrade = program
     .command("upgrade")
-    .helpGroup(HELP_GROUPS.network)
+    .helpGroup(HELP_GROUPS.venue)
     .summary("activate or replace modules on a running chain")
     .description("Activate or replace modules on a running chain, by a plan that a quorum of validators signs.");
   upgrade

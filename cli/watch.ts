@@ -23,7 +23,7 @@ interface WatchOptions extends NodeChoice {
 export function addWatch(program: Command): void {
   program
     .command("watch")
-    .helpGroup(HELP_GROUPS.chain)
+    .helpGroup(HELP_GROUPS.application)
     .description("print a line for each final block")
     .option("--from <height>", "the first height (default: the newest block)")
     .option("--count <blocks>", "stop after this many blocks")

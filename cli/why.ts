@@ -29,7 +29,7 @@ const LOOK_INTERVAL_MS = 100;
 export function addWhy(program: Command, ending: Ending): void {
   program
     .command("why")
-    .helpGroup(HELP_GROUPS.chain)
+    .helpGroup(HELP_GROUPS.venue)
     .summary("show whether blocks become final, and if not, why")
     .description("Show whether blocks become final, and if not, why. The exit code is 0 if they do, and 128 if not.")
     .option("--height <number>", "explain instead why this block took as long as it did, or why it is missing")

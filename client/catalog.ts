@@ -228,7 +228,7 @@ function unknown(kind: "asset" | "market" | "perpetual" | "series", text: string
   const more = names.length > NAMES_SHOWN ? ` and ${names.length - NAMES_SHOWN} more` : "";
   const known =
     names.length === 0
-      ? `it has no ${kind}s${kind === "market" ? "; the venue opens one with `sealstone market open`" : ""}`
+      ? `it has no ${kind}s${kind === "market" ? "; the venue opens one with `sealstone spot market open`" : ""}`
       : `it has ${names.slice(0, NAMES_SHOWN).join(", ")}${more}`;
   return new InputError(`the chain has no ${kind} ${JSON.stringify(typed)}${meantHint(typed, names)}; ${known}`);
 }

@@ -58,6 +58,6 @@ async function compareBalance({ name, id, balances }: VenueAccount, own: VenueAs
   if (record !== null) return [];
   if (chain.names.assets.length === 0) return [{ sign: "+", key, text: wanted, remedy: later("the plan must activate symbols first") }];
   const commands = [{ words: ["pay", wanted, symbol, "--to", id, "--open"], signer: present?.issuer ?? issuer }];
-  const ifEvicted = lease === undefined ? "" : ' If rent has evicted this account, use "sealstone revive" instead.';
+  const ifEvicted = lease === undefined ? "" : ' If rent has evicted this account, use "sealstone rent revive" instead.';
   return [{ sign: "+", key, text: wanted, remedy: { type: "commands", commands }, caution: `The issuer creates this money.${ifEvicted}` }];
 }

@@ -46,7 +46,7 @@ export async function readVenueOf(file: string, { modules, chain: { catalog }, f
     const byId = `write its id under "accounts", as in "${name}: { id: ... }"`;
     if (folder === undefined)
       throw new InputError(`the id of ${name} is not known; name the network's directory with --network, or ${byId}`);
-    throw new InputError(`${name} is a new account; make its key with "sealstone keys", and ${byId}`);
+    throw new InputError(`${name} is a new account; make its key with "sealstone account create", and ${byId}`);
   }
   const first = await readVenue(file, { modules, accountOf });
   const named = catalog.assets.filter(({ isNamed }) => isNamed);

@@ -72,7 +72,7 @@ function Result({ outcome }: { readonly outcome: Outcome }) {
 async function requestFunds(form: FormData): Promise<Outcome> {
   const field = (name: string): string => String(form.get(name)).trim();
   const account = field("account").toLowerCase().replace(/^0x/, "");
-  if (!/^[0-9a-f]{64}$/.test(account)) return { failure: "An account id has 64 hex digits. Create one with: npx sealstone keys" };
+  if (!/^[0-9a-f]{64}$/.test(account)) return { failure: "An account id has 64 hex digits. Create one with: npx sealstone account create" };
   const bytes = new TextEncoder().encode(JSON.stringify({ account, amount: field("amount"), asset: field("asset") || undefined }));
   const call = createRouteCaller({ baseUrl: location.origin, deadlineMs: DEADLINE_MS });
   const response = await call(faucetRoute, {}, { body: { contentType: "application/json", bytes } });

@@ -233,7 +233,7 @@ async function bookOf(
 ): Promise<BookAnswer> {
   if (market.series !== undefined) throw inputError(`${notPerpetual(market)}.`);
   if (market.isContract)
-    throw inputError(`${market.symbol} is a perpetual. Trade it with \`sealstone margin ${side}\`, or with client.use(margin).`);
+    throw inputError(`${market.symbol} is a perpetual. Trade it with \`sealstone perp ${side}\`, or with client.use(margin).`);
   return await client.read((rpc) => rpc.book({ market: market.market, depth }));
 }
 

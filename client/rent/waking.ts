@@ -28,10 +28,10 @@ const NOTHING_COLD_MS = 2_000;
 const DEBITS: readonly number[] = [OPERATION_KINDS.transfer, OPERATION_KINDS.pend, OPERATION_KINDS.closeAccount];
 const NOT_OPEN: readonly string[] = ["payerNotFound", "payeeNotFound", "accountNotOpen"];
 const REVIVAL_ADVICE =
-  "If the account is in cold storage, `sealstone revive` brings back yours, and `sealstone revive ACCOUNT` another's. In the SDK: `client.revive`.";
+  "If the account is in cold storage, `sealstone rent revive` brings back yours, and `sealstone rent revive ACCOUNT` another's. In the SDK: `client.revive`.";
 /** CS13: a node may have hidden the sender's leaf, or lost it. */
 export const UNSHOWN_ADVICE =
-  "If you had money in it, no node showed that in cold storage. Ask another node, or give saved proofs to `sealstone revive --file`.";
+  "If you had money in it, no node showed that in cold storage. Ask another node, or give saved proofs to `sealstone rent revive --file`.";
 
 export const revivalOf = (leaf: ProvenLeaf): ModuleOperation => ({ api: rent, name: "revive", input: leaf });
 

@@ -126,13 +126,13 @@ groups:
         labels: { severity: page }
         annotations:
           summary: "The perpetual on {{ $labels.feed }} is stale or halted, so its positions are not liquidated on the book."
-          action: See its status with "sealstone margin contracts", and its reporters with "sealstone feeds".
+          action: See its status with "sealstone perp contract list", and its reporters with "sealstone feed list".
       - alert: FundNearFloor
         expr: max by (job, market, feed) (sealstone_margin_fund_equity_grains) < 1.15 * max by (job, market, feed) (sealstone_margin_fund_floor_grains)
         labels: { severity: page }
         annotations:
           summary: "The fund of {{ $labels.feed }} has lost over half of what it may lose in this hour. At its floor, winners are deleveraged."
-          action: Add to it with "sealstone contract fund", or bring in backstops.
+          action: Add to it with "sealstone perp contract fund", or bring in backstops.
       - alert: OpenInterestNearCap
         expr: max by (job, market, feed) (sealstone_margin_initial_rate_rise_ratio) > 0
         for: 15m
@@ -149,7 +149,7 @@ groups:
         labels: { severity: ticket }
         annotations:
           summary: "No profit is released for withdrawal: the guardian has frozen it, or the waiting time has just changed."
-          action: See until when with "sealstone margin risk".
+          action: See until when with "sealstone perp risk".
       - alert: LendingPoolBelowZero
         expr: min by (job, asset) (sealstone_lending_pool_grains) < 0
         labels: { severity: page }

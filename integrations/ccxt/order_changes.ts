@@ -26,7 +26,7 @@ import { awaitIndex, FIRED_ID_FIRST, type Found, find, findNamed, listOpen, orde
 
 const CANCEL_ALL_PARAMS = ["trigger", "stop", "subaccount"];
 const ADVICE: Readonly<Record<string, string>> = {
-  paused: " The guards have paused the subaccount. Its owner can end that with `sealstone resume`.",
+  paused: " The guards have paused the subaccount. Its owner can end that with `sealstone guard resume`.",
   lossLimit: " Its fill would have passed the subaccount's loss limit. See `sealstone guard`.",
 };
 

@@ -36,7 +36,7 @@ const GONE_TEXTS: Readonly<Record<GoneReason, string>> = {
   sameOwner: "It met another order of its owner.",
   money: "Funds or margin do not cover it, or its rest is below the minimum.",
   marketClosed: "The market is closed.",
-  paused: "The guards have paused the subaccount. Its owner can end that with `sealstone resume`.",
+  paused: "The guards have paused the subaccount. Its owner can end that with `sealstone guard resume`.",
   lossLimit: "Its fill would have passed the subaccount's loss limit. See `sealstone guard`.",
 };
 const REQUEST_TYPES = { D: "place", F: "cancel", G: "replace" } as const;

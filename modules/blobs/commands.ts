@@ -17,12 +17,12 @@ type ReadChoice = TrustChoice & JsonChoice;
 export const commands: ModuleCommands = {
   planDefaults: ({ feePerTransaction }) => ({ feePerKib: BigInt(feePerTransaction), certifyMs: 60_000, keepMs: 86_400_000 }),
   add(program) {
-    const parent = program.command("blob").description("data that validators store in pieces").helpGroup(HELP_GROUPS.accounts);
+    const parent = program.command("blob").description("data that validators store in pieces").helpGroup(HELP_GROUPS.experimental);
     withTrustOptions(parent.command("put"))
       .description("have the validators store a file of up to 1 MiB, and append it to a namespace")
       .argument("<namespace>", "one that you may write")
       .argument("<file>", "its bytes are stored unchanged")
-      .option("--seed-file <file>", "your key, as `sealstone keys` makes it; default: SEALSTONE_SEED")
+      .option("--seed-file <file>", "your key, as `sealstone account create` makes it; default: SEALSTONE_SEED")
       .addOption(fromOption())
       .action(put);
     withTrustOptions(parent.command("get"))

@@ -26,7 +26,7 @@ type FollowChoice = ReadChoice & { readonly first?: string; readonly after?: str
 export const commands: ModuleCommands = {
   planDefaults: ({ amountOf }) => ({ deposit: amountOf(0) }),
   add(program) {
-    const parent = program.command("namespace").description("logs that the chain orders for rollups").helpGroup(HELP_GROUPS.accounts);
+    const parent = program.command("namespace").description("logs that the chain orders for rollups").helpGroup(HELP_GROUPS.application);
     withSigner(parent.command("open"))
       .description("open a namespace; its deposit stays locked")
       .argument("<name>", "such as my-rollup")
@@ -65,7 +65,7 @@ export const commands: ModuleCommands = {
 
 const withSigner = (command: Command): Command =>
   withTrustOptions(command)
-    .option("--seed-file <file>", "your key, as `sealstone keys` makes it; default: SEALSTONE_SEED")
+    .option("--seed-file <file>", "your key, as `sealstone account create` makes it; default: SEALSTONE_SEED")
     .addOption(fromOption());
 
 const signingClientOf = async (choice: SignChoice): Promise<NamespaceClient> =>

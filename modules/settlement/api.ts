@@ -123,7 +123,7 @@ export const settlement = defineModule({
     notIssuer: "Only the issuer of an asset pays dividends on it.",
     badPayAsset: "Pay in another asset, and in one in which the markets quote prices.",
     dividendTooSmall: `Pay at least ${DIVIDEND_UNITS_MIN} units, which is about as many dollars.`,
-    badRecordTime: `Choose a record time that keeps the chain's notice (see: sealstone dividends), at most ${RECORD_DAYS_MAX} days ahead.`,
+    badRecordTime: `Choose a record time that keeps the chain's notice (see: sealstone settlement dividend list), at most ${RECORD_DAYS_MAX} days ahead.`,
     dividendPending: "The asset has a dividend that is not paid out yet. Announce the next one after that.",
     holdersOmitted:
       "Some of this asset lies where it gets no dividend: in a cold account, on a shard or in another module. To pay the others, add --partial.",

@@ -28,8 +28,10 @@ export async function readSeed(seedFile: string | undefined): Promise<Uint8Array
   const digits = parseAccount(text);
   if (digits !== undefined) return fromHex(digits);
   if (seedFile !== undefined && text.includes('"xchacha20poly1305"')) return seedOfKeyFile(seedFile);
-  const other = seedFile === undefined ? "" : ", or be the encrypted key file that `sealstone keygen --out` writes";
-  throw usageFailure(`${seedFile ?? "SEALSTONE_SEED"} must hold a seed as 64 hex digits, as \`sealstone keys --out\` writes it${other}`);
+  const other = seedFile === undefined ? "" : ", or be the encrypted key file that `sealstone validator keygen --out` writes";
+  throw usageFailure(
+    `${seedFile ?? "SEALSTONE_SEED"} must hold a seed as 64 hex digits, as \`sealstone account create --out\` writes it${other}`,
+  );
 }
 
 async function seedOfKeyFile(path: string): Promise<Uint8Array> {

@@ -10,7 +10,7 @@ export type SendOptions = TrustChoice & SignerChoice & JsonChoice;
 
 export const withSigner = (command: Command): Command =>
   withTrustOptions(command)
-    .option("--seed-file <file>", "your key, as `sealstone keys` makes it; default: SEALSTONE_SEED")
+    .option("--seed-file <file>", "your key, as `sealstone account create` makes it; default: SEALSTONE_SEED")
     .addOption(fromOption());
 
 export function printReceipt({ hash, height }: Receipt, what: string, { json }: JsonChoice, fields: object = {}): void {

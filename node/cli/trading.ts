@@ -19,7 +19,9 @@ export interface Trading extends Reading, SignerChoice {
 }
 
 export const withSigner = (command: Command): Command =>
-  command.option("--seed-file <file>", "your account, as `sealstone keys` makes it; default: SEALSTONE_SEED").addOption(fromOption());
+  command
+    .option("--seed-file <file>", "your account, as `sealstone account create` makes it; default: SEALSTONE_SEED")
+    .addOption(fromOption());
 
 export const withSubaccount = (command: Command): Command =>
   withSigner(command).option("--subaccount <number>", "the subaccount to trade with; default: 0");

@@ -1,12 +1,12 @@
-/** The headings of `sealstone --help`, in their order. A command names its group with commander's `.helpGroup(HELP_GROUPS.accounts)`. */
+/** The headings of `sealstone --help`, one for each kind of reader, in their order. A top-level command names its group with commander's
+ *  `.helpGroup(HELP_GROUPS.trading)`. With a `.summary()` it gets a line of its own there. Without one, only its name is listed. */
 
 export const HELP_GROUPS = {
-  develop: "Develop and test:",
-  accounts: "Accounts and payments:",
-  trading: "Trading:",
-  chain: "Read a chain:",
-  network: "Run a network:",
-  other: "Other:",
+  cluster: "Run a cluster and break it:",
+  application: "Build an application:",
+  venue: "Run a venue:",
+  trading: "Trade:",
+  experimental: "Experimental:",
 } as const;
 
 export type HelpGroup = (typeof HELP_GROUPS)[keyof typeof HELP_GROUPS];

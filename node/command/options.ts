@@ -96,12 +96,33 @@ export function helpOf(
   const { usage: line, about, examples, notes } = text;
   const command = commandOf(table)
     .description(about)
-    .configureHelp({ helpWidth: process.stdout.isTTY ? process.stdout.columns : COLUMNS_WITHOUT_TERMINAL, commandUsage: () => line });
-  const shown = examples.length === 0 ? [] : [`Examples:\n${examples.map((example) => `  ${example}`).join("\n")}`];
-  return [command.helpInformation().trim(), ...shown, ...(notes === undefined ? [] : [notes])].join("\n\n");
+    .configureHelp({ helpWidth: helpWidthOf(process.stdout), commandUsage: () => line });
+  const shown = examples.length === 0 ? [] : [examplesText(examples)];
+  return [wrapped(command.helpInformation().trim()), ...shown, ...(notes === undefined ? [] : [wrapped(notes)])].join("\n\n");
 }
 
-const COLUMNS_WITHOUT_TERMINAL = 140;
+/** No line of help is wider, even on a wider terminal. */
+export const HELP_COLUMNS_MAX = 100;
+
+export const helpWidthOf = (stream: { readonly isTTY?: boolean; readonly columns?: number }): number =>
+  Math.min((stream.isTTY === true && stream.columns) || HELP_COLUMNS_MAX, HELP_COLUMNS_MAX);
+
+/** Wraps the lines that are too wide for help. The rest of a usage line or of a list's entry is indented past its label. */
+export const wrapped = (text: string): string =>
+  text.replace(/^(Usage: | +\S{1,30}: | +\S.{0,40}? {2,}| *)(.*)$/gm, (line, label: string, rest: string) => {
+    if (line.length <= HELP_COLUMNS_MAX) return line;
+    return label + new Help().boxWrap(rest, HELP_COLUMNS_MAX - label.length).replaceAll("\n", `\n${" ".repeat(label.length)}`);
+  });
+
+/** The examples at the end of a help text. A long one continues on the next line before an option, as a shell reads it. */
+export const examplesText = (examples: readonly string[]): string =>
+  ["Examples:", ...examples.map((example) => continued(`  ${example}`))].join("\n");
+
+function continued(line: string): string {
+  const at = line.lastIndexOf(" --", HELP_COLUMNS_MAX - " \\".length);
+  if (line.length <= HELP_COLUMNS_MAX || line.slice(0, Math.max(at, 0)).trim() === "") return line;
+  return `${line.slice(0, at)} \\\n${continued(`   ${line.slice(at)}`)}`;
+}
 
 /** Commander only parses. We print its errors and end the process ourselves. */
 function commandOf(table: OptionTable): Command {

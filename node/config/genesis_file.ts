@@ -253,7 +253,7 @@ export const genesisSchema = strict({
     .array(validatorSchema)
     .min(1)
     .max(VALIDATORS_MAX)
-    .describe("The first validator set, as `sealstone keygen` prints each entry. A validator's position is its index."),
+    .describe("The first validator set, as `sealstone validator keygen` prints each entry. A validator's position is its index."),
   assets: z.array(strict(assetFields)).max(GENESIS_ASSETS_MAX).describe(ASSETS_ABOUT),
   balances: z.array(strict(balanceFields)).max(GENESIS_BALANCES_MAX).describe(BALANCES_ABOUT),
   origin: strict({

@@ -121,26 +121,26 @@ export const EXIT_CODES_HELP = `Exit codes:
   129  stopped to avoid double-signing or a wrong state; never restart automatically`;
 
 const RUN_NOTES = `Commands, each with its own --help:
-  sealstone keygen            create a validator's keys
+  sealstone validator keygen  create a validator's keys
   sealstone genesis           create a genesis
-  sealstone validator status  list the validator set of a chain with members. These commands change it:
-                              register, approve, rotate, leave, address, owner, bond, unbond
+  sealstone validator status  list the validator set of a chain with members. These commands change
+                              it: register, approve, rotate, leave, address, owner, bond, unbond
 
 ${EXIT_CODES_HELP}`;
 
 function helpText(command: string | undefined): string {
   if (command === "keygen")
     return helpOf(KEYGEN_OPTIONS, {
-      usage: "sealstone keygen --out FILE [options]",
+      usage: "sealstone validator keygen --out FILE [options]",
       about:
-        "Create a validator's keys in an encrypted file, and print the public keys for whoever creates the genesis. For an account that pays and trades, use `sealstone keys`.",
-      examples: ["sealstone keygen --out keys.json > v0.json"],
+        "Create a validator's keys in an encrypted file, and print the public keys for whoever creates the genesis. For an account that pays and trades, use `sealstone account create`.",
+      examples: ["sealstone validator keygen --out keys.json > v0.json"],
     });
   if (command === "genesis")
     return helpOf(GENESIS_OPTIONS, {
       usage: "sealstone genesis --out FILE --name NAME (--template FILE | --from-store FILE) VALIDATOR.json...",
       about:
-        "Create a genesis from the public keys that `sealstone keygen` printed. Their order gives the validator indices. Prints the chain id, which must be the same for all operators.",
+        "Create a genesis from the public keys that `sealstone validator keygen` printed. Their order gives the validator indices. Prints the chain id, which must be the same for all operators.",
       examples: ["sealstone genesis --name my-venue --template template.json --out genesis.json v0.json v1.json v2.json v3.json"],
     });
   return helpOf(RUN_OPTIONS, {
@@ -247,7 +247,10 @@ async function makeGenesis(arguments_: readonly string[], builtIn: Modules): Pro
 
 async function readValidator(file: string, warn: Warn): Promise<ValidatorJson> {
   if ((await readTextFile(file, "validator")).includes(`"${KEY_FILE_FORMAT}"`))
-    throw new CommandFailure("usage", `${file} is a secret key file; give the public keys that \`sealstone keygen\` printed instead`);
+    throw new CommandFailure(
+      "usage",
+      `${file} is a secret key file; give the public keys that \`sealstone validator keygen\` printed instead`,
+    );
   return readJsonFile(file, "validator", validatorSchema, warn);
 }
 

@@ -9,8 +9,10 @@ export const VALIDATORS_DEFAULT = 4;
 export const ACCOUNTS_MAX = 1_024;
 
 const name = field.scalar("1 to 64 printable ASCII characters", { type: ["string", "number"] }, (given) => chainName.safeParse(given).data);
-const id = field.scalar("the 64 digits that `sealstone keys` prints", { type: "string", pattern: "^[0-9a-fA-F]{64}$" }, (given) =>
-  /^(?!0+$)[\da-f]{64}$/i.test(given) ? given.toLowerCase() : undefined,
+const id = field.scalar(
+  "the 64 digits that `sealstone account create` prints",
+  { type: "string", pattern: "^[0-9a-fA-F]{64}$" },
+  (given) => (/^(?!0+$)[\da-f]{64}$/i.test(given) ? given.toLowerCase() : undefined),
 );
 
 const asset = field.keys({

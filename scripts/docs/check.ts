@@ -2,27 +2,34 @@
 
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import { earlierNamesOf } from "../../cli/program.ts";
 import { MODULES } from "../../modules/index.ts";
+import { loadCommands } from "../../node/cli/commands.ts";
 import { PROJECT_ROOT } from "../../node/command/runtimes.ts";
 import { checkTestsOf, manualPages, readPage } from "./blocks.ts";
-import { checkCommandLines } from "./command_lines.ts";
-import { collectHelpTexts } from "./help_texts.ts";
+import { checkCommandLines, checkEarlierNames } from "./command_lines.ts";
+import { checkHelpTexts, collectHelpTexts } from "./help_texts.ts";
 import { checkMaturity } from "./maturity.ts";
 import { generateReference } from "./reference/index.ts";
 import { findStale } from "./reference/stored.ts";
 import { checkSidebar } from "./site/sidebar.ts";
 
-/** Returns a message for each stale reference page, uncovered block, unknown flag, page that the sidebar lacks, and stale level. */
+/** Returns a message for each stale reference page, oversized help, uncovered block, unknown flag, hidden command name, page that the
+ *  sidebar lacks, and stale level. */
 export async function checkManual(): Promise<string[]> {
   const helpTexts = await collectHelpTexts();
   const paths = manualPages();
+  const texts = new Map(paths.map((path) => [path, readFileSync(join(PROJECT_ROOT, path), "utf8")]));
+  const earlierNames = earlierNamesOf(await loadCommands(MODULES));
   return [
     ...findStale(await generateReference(helpTexts)).map((path) => `${path} is stale: run npm run docs -- generate`),
     ...paths.map(readPage).flatMap((page) => [...page.errors, ...checkTestsOf(page), ...checkCommandLines(page, helpTexts)]),
+    ...checkHelpTexts(helpTexts),
+    ...[...texts].flatMap(([path, text]) => checkEarlierNames({ path, text }, earlierNames, helpTexts)),
     ...checkSidebar(paths),
     ...checkMaturity(
       MODULES.map(({ api }) => api),
-      new Map(paths.map((path) => [path, readFileSync(join(PROJECT_ROOT, path), "utf8")])),
+      texts,
     ),
   ];
 }

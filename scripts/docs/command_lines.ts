@@ -1,5 +1,6 @@
 /** Checks the `sealstone` commands and flags that a page shows against the help texts, without running them. */
 
+import { type EarlierNames, withCurrentName } from "../../node/cli/commands.ts";
 import type { Page } from "./blocks.ts";
 import type { HelpText } from "./help_texts.ts";
 
@@ -18,6 +19,27 @@ export function checkCommandLines({ path, blocks }: Page, helpTexts: readonly He
       return findError(words.split(/\s+/), helpTexts) ?? [];
     });
     return errors.map((error) => `${path}:${line} ${error}`);
+  });
+}
+
+const UPGRADE_GUIDE = "docs/operate/releases.md";
+
+/** Returns `path:line message` for each earlier name of a command. It counts after `sealstone`, and at the start of a code span if a
+ *  subcommand follows, since `buy` alone may be anything. Only the upgrade guide may have such names. */
+export function checkEarlierNames(
+  { path, text }: { readonly path: string; readonly text: string },
+  names: EarlierNames,
+  helpTexts: readonly HelpText[],
+): string[] {
+  if (path === UPGRADE_GUIDE) return [];
+  const commands = new Set(helpTexts.map(({ words }) => words.join(" ")));
+  return [...text.matchAll(/(?<=(\bsealstone(?:\.ts)?\s+)|`)(?=([a-z][\w-]*(?:\s[a-z][\w-]*)?))/g)].flatMap((match) => {
+    const [, program, given = ""] = match;
+    const words = given.split(/\s/);
+    const current = withCurrentName(words, names).join(" ");
+    const isCommand = program !== undefined || (words.length === 2 && commands.has(current));
+    if (!isCommand || current === words.join(" ")) return [];
+    return `${path}:${text.slice(0, match.index).split("\n").length} "${words.join(" ")}" is an earlier name: write "${current}"`;
   });
 }
 

@@ -8,6 +8,7 @@ import { createProgram } from "../../cli/program.ts";
 import { MODULES } from "../../modules/index.ts";
 import { loadCommands } from "../../node/cli/commands.ts";
 import { CommandFailure } from "../../node/command/failure.ts";
+import { HELP_COLUMNS_MAX } from "../../node/command/options.ts";
 import { OWN_RUNTIME, PROJECT_ROOT, scriptArgs } from "../../node/command/runtimes.ts";
 import { GATE_ENVIRONMENT } from "../gate/environment.ts";
 import { runBounded, runProcess } from "../gate/processes.ts";
@@ -21,7 +22,7 @@ export interface HelpText {
 }
 
 const DEADLINE_MS = 120_000;
-const COLUMNS = 140;
+const FIRST_SCREEN_LINES_MAX = 40;
 
 /** A command comes before its subcommands. Subcommands that share one help text appear once. */
 export async function collectHelpTexts(): Promise<HelpText[]> {
@@ -34,6 +35,19 @@ export async function collectHelpTexts(): Promise<HelpText[]> {
   return [{ words: [], group: "", text: helpOf(program) }, ...(await runBounded(jobs, 2)).flat()];
 }
 
+/** Returns a message for each line that is too wide, and for a `sealstone --help` that does not fit one screen. */
+export function checkHelpTexts(helpTexts: readonly Pick<HelpText, "words" | "text">[]): string[] {
+  return helpTexts.flatMap(({ words, text }) => {
+    const [name, lines] = [["sealstone", ...words, "--help"].join(" "), text.split("\n")];
+    const wide = lines.filter((line) => line.length > HELP_COLUMNS_MAX);
+    const isTooLong = words.length === 0 && lines.length > FIRST_SCREEN_LINES_MAX;
+    return [
+      ...(isTooLong ? [`${name} has ${lines.length} lines, more than ${FIRST_SCREEN_LINES_MAX}`] : []),
+      ...wide.map((line) => `${name} has a line of more than ${HELP_COLUMNS_MAX} columns: ${line.trim()}`),
+    ];
+  });
+}
+
 function ofCommander(command: Command, words: readonly string[]): Omit<HelpText, "group">[] {
   return [{ words, text: helpOf(command) }, ...command.commands.flatMap((each) => ofCommander(each, [...words, each.name()]))];
 }
@@ -43,7 +57,7 @@ function helpOf(command: Command): string {
   const writeOut = (part: string): void => {
     text += part;
   };
-  command.configureOutput({ writeOut, getOutHelpWidth: () => COLUMNS, getOutHasColors: () => false }).outputHelp();
+  command.configureOutput({ writeOut, getOutHelpWidth: () => HELP_COLUMNS_MAX, getOutHasColors: () => false }).outputHelp();
   return text.trim();
 }
 
@@ -52,7 +66,7 @@ async function ofScript(name: string): Promise<Omit<HelpText, "group">[]> {
   const found = [{ words: [name], text: await printedBy([name, "--help"]) }];
   const asked = new Set<string>();
   for (const { text: mentioning } of found) {
-    for (const [, word = ""] of mentioning.matchAll(new RegExp(`\\bsealstone ${name} ([a-z][a-z-]*)`, "g"))) {
+    for (const [, word = ""] of mentioning.matchAll(new RegExp(`\\bsealstone\\s${name}\\s([a-z][a-z-]*)`, "g"))) {
       if (asked.has(word)) continue;
       asked.add(word);
       const text = await printedBy([name, word, "--help"]);

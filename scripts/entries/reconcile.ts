@@ -1,4 +1,4 @@
-/** `sealstone/reconcile`: what `sealstone reconcile` does, for programs on Node and Deno. */
+/** `sealstone/reconcile`: what `sealstone statement reconcile` does, for programs on Node and Deno. */
 
 export { keepReconciling, type ReconcileOptions, type RepairOptions, reconcile } from "../../modules/statements/commands/agent/agent.ts";
 export { writeReport } from "../../modules/statements/commands/books/report.ts";

@@ -13,8 +13,8 @@ async function offered(...words: readonly string[]): Promise<readonly string[]> 
 }
 
 t.test("complete: commands, commands within one, and options, those of the large commands too", async (t) => {
-  const [commands, ofStore, options] = await Promise.all([offered("sim"), offered("store", "re"), offered("testnet", "--lo")]);
-  t.ok(commands.includes("simulate"));
+  const [commands, ofStore, options] = await Promise.all([offered("s"), offered("store", "re"), offered("testnet", "--lo")]);
+  t.ok(commands.includes("simulate") && commands.includes("spot") && !commands.includes("sell"), "earlier names are hidden");
   t.ok(ofStore.includes("restore"));
   t.same(options.slice(0, 1), ["--load"]);
 });

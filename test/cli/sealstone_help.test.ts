@@ -2,16 +2,19 @@
 
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import type { Command } from "commander";
+import { Command } from "commander";
 import t from "tap";
 import { LARGE_COMMANDS } from "../../cli/large_commands.ts";
-import { createProgram } from "../../cli/program.ts";
-import { loadCommands } from "../../node/cli/commands.ts";
+import { createProgram, earlierNamesOf } from "../../cli/program.ts";
+import { loadCommands, withCurrentName } from "../../node/cli/commands.ts";
 import { HELP_GROUPS } from "../../node/command/help_groups.ts";
 import { PROJECT_ROOT } from "../../node/command/paths.ts";
+import { checkHelpTexts } from "../../scripts/docs/help_texts.ts";
 import { isShipped } from "../../scripts/package/links.ts";
 import { loadedFrom } from "../support/loaded_files.ts";
 import { MODULES } from "../support/modules.ts";
+
+t.setTimeout(240_000);
 
 const OF_MODULES = await loadCommands(MODULES);
 const NOT_OURS = [...LARGE_COMMANDS.map(({ name }) => name), "complete"];
@@ -19,10 +22,19 @@ const NOT_OURS = [...LARGE_COMMANDS.map(({ name }) => name), "complete"];
 const leavesOf = (command: Command): readonly Command[] =>
   command.commands.length === 0 ? [command] : command.commands.filter((each) => !NOT_OURS.includes(each.name())).flatMap(leavesOf);
 
-function examplesOf(command: Command): readonly string[] {
+function helpOf(command: Command): string {
   let help = "";
   command.configureOutput({ writeOut: (text) => (help += text) }).outputHelp();
-  return help.split("\nExamples:\n")[1]?.match(/(?<=^ {2}sealstone ).*/gm) ?? [];
+  return help;
+}
+
+function examplesOf(command: Command): readonly string[] {
+  return (
+    helpOf(command)
+      .replace(/ \\\n +/g, " ")
+      .split("\nExamples:\n")[1]
+      ?.match(/(?<=^ {2}sealstone ).*/gm) ?? []
+  );
 }
 
 /** Returns a function that names the command that a line would run. commander resets the options before each line. */
@@ -47,14 +59,49 @@ t.test("sealstone: each command has examples, which it takes as they are and wit
   }
 });
 
-t.test("sealstone --help: every command is in a group, and the groups are in their order", async (t) => {
+t.test("sealstone --help: names every command under the headings in their order, and gives about 15 a line", async (t) => {
   const program = createProgram({ exitCode: 0 }, [], OF_MODULES);
-  t.same(program.helpInformation().match(/^\S.*:$/gm), ["Options:", ...Object.values(HELP_GROUPS)]);
-  const others = program.commands.filter((command) => command.helpGroup() === HELP_GROUPS.other);
-  t.same(
-    others.map((command) => command.name()),
-    ["complete"],
-  );
+  const help = program.helpInformation();
+  t.same(help.match(/^\S.*:$/gm), Object.values(HELP_GROUPS));
+  for (const command of program.commands) t.match(help, new RegExp(`(^ {2}|also: +|, )${command.name()}( |,|$)`, "m"), command.name());
+  t.ok(program.commands.filter((command) => command.summary() !== "").length <= 16);
+});
+
+// The manual's check does the same for the large commands, which need a process each.
+t.test("checkHelpTexts: the first screen has at most 40 lines, and no help is wider than 100 columns", async (t) => {
+  const textsOf = (command: Command, words: readonly string[]): { words: readonly string[]; text: string }[] => [
+    { words, text: helpOf(command).trim() },
+    ...command.commands.flatMap((each) => textsOf(each, [...words, each.name()])),
+  ];
+  t.same(checkHelpTexts(textsOf(createProgram({ exitCode: 0 }, [], OF_MODULES), [])), []);
+  t.match(checkHelpTexts([{ words: [], text: `${"\n".repeat(40)}${"x".repeat(101)}` }]), [/41 lines/, /more than 100 columns/]);
+});
+
+t.test("sealstone: a module adds one noun, and its earlier names lead below that noun", async (t) => {
+  for (const { add, earlierNames = {} } of OF_MODULES) {
+    const program = new Command();
+    add?.(program, { exitCode: 0 });
+    const nouns = program.commands.map((command) => command.name());
+    t.ok(nouns.length <= 1, nouns.join());
+    for (const current of Object.values(earlierNames)) t.same([current.split(" ")[0]], nouns, current);
+  }
+});
+
+t.test("withCurrentName: each example runs the same command under its earlier name, which no command has today", async (t) => {
+  const program = createProgram({ exitCode: 0 }, [], OF_MODULES);
+  const [names, read] = [earlierNamesOf(OF_MODULES), createReader()];
+  const examples = leavesOf(program).flatMap((leaf) => examplesOf(leaf).map((line) => ({ leaf, line })));
+  for (const [earlier, current] of Object.entries(names)) {
+    t.notOk(
+      program.commands.some((command) => command.name() === earlier),
+      earlier,
+    );
+    const own = examples.filter(({ line }) => `${line} `.startsWith(`${current} `));
+    t.ok(own.length > 0 || earlier === "keygen", `${current} exists`);
+    for (const { leaf, line } of own)
+      t.equal(read(withCurrentName(line.replace(current, earlier).split(" "), names).join(" ")), leaf.name());
+  }
+  for (const args of [[], ["constructor"], ["pay", "buy"]]) t.same(withCurrentName(args, names), args);
 });
 
 t.test("sealstone: help and messages cite no page that the package lacks", async (t) => {

@@ -177,5 +177,5 @@ t.test("UP15: a plan changes the delay, and then the venue changes collateral an
     "later - perpetuals.contracts.ETH/USD",
     "later ~ modules.lending.collateral.ETH/USD.haircut",
   ]);
-  t.match((await apply()).slice(2), [/^venue announce state 5 cancel-only /, /^collateral set 1 /, /^contract settle 5 /]);
+  t.match((await apply()).slice(2), [/^venue announce state 5 cancel-only /, /^lend collateral set 1 /, /^perp contract settle 5 /]);
 });

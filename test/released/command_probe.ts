@@ -31,9 +31,16 @@ function list(command: Command, heading: string): void {
   for (const each of command.commands) for (const name of [each.name(), ...each.aliases()]) list(each, `${heading} ${name}`);
 }
 
-function stop(this: Command): never {
+/** The subcommand that a line runs, by name or by default. An earlier name has become today's when commander gets the line. */
+function namedBy(command: Command, [word, ...rest]: readonly string[]): Command {
+  const fallback: unknown = Reflect.get(command, "_defaultCommandName");
+  const next = command.commands.find((each) => each.name() === word) ?? command.commands.find((each) => each.name() === fallback);
+  return next === undefined ? command : namedBy(next, rest);
+}
+
+function stop(this: Command, args: readonly string[] = []): never {
   delete listing[current.command];
-  list(this, current.command);
+  list(namedBy(this, args), current.command);
   throw new Error("the flags are listed");
 }
 Object.assign(Command.prototype, { parse: stop, parseAsync: stop });

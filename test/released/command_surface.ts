@@ -23,9 +23,17 @@ export function listCommands(commands: readonly string[]): Listing {
 
 const below = (command: string, names: string): string[] => [command, ...names.split(" ").map((name) => `${command} ${name}`)];
 
-/** The commands of the releases that have a parser of their own. */
+/** The commands of the releases that have a parser of their own, or another name today. */
 export const COMMANDS = [
   ...below("sealstone", "chaos simulate keygen genesis"),
+  ...below("sealstone", "keys balance faucet markets market ticker book orders fills buy sell cancel deposit withdraw order-limit").slice(
+    1,
+  ),
+  ...below("sealstone", "place contract positions takeover backstop feeds reporter vault collateral resume surveil renew revive").slice(1),
+  ...below("sealstone", "cold forecast offer offers accept decline collect dividend dividends reconcile relay pledge release").slice(1),
+  ...below("sealstone margin", "contracts"),
+  // It is now a noun, whose default subcommand takes the flags.
+  "sealstone fees",
   ...below("sealstone validator", "keygen genesis status register rotate leave approve address owner bond unbond"),
   ...below("sealstone builder", "keygen register unbond withdraw"),
   ...below("sealstone testnet", "export up status logs stop kill restart pause resume load down backup wipe rollback damage add twin"),

@@ -128,7 +128,7 @@ t.test("startTestnet: payments, questions and a partition, from a program and fr
   );
 });
 
-t.test("sealstone keys: a seed that only its owner can read, and is never replaced", async (t) => {
+t.test("sealstone account create: a seed that only its owner can read, and is never replaced", async (t) => {
   const folder = mkdtempSync(join(tmpdir(), "sealstone-keys-"));
   t.teardown(() => rmSync(folder, { recursive: true, force: true }));
   const out = join(folder, "account");

@@ -184,7 +184,7 @@ const isOwnPage = ({ headers }: IncomingMessage): boolean => headers.origin === 
 
 async function serveFaucet(request: IncomingMessage, response: ServerResponse, faucet: Faucet): Promise<void> {
   const refuse = (status: number, code: string, message: string): void =>
-    answerJson(response, status, { error: { code, message, canRetry: code === "busy", advice: "see sealstone faucet --help" } });
+    answerJson(response, status, { error: { code, message, canRetry: code === "busy", advice: "see sealstone account faucet --help" } });
   // A browser names the page's origin in every POST, and other programs name none.
   if (request.headers.origin !== undefined && !isOwnPage(request))
     return refuse(403, "foreignPage", "the faucet serves no web page but the dashboard");

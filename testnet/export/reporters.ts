@@ -20,7 +20,8 @@ export function placeReporters(files: readonly ExportedFile[], validators: reado
 
 /** The arguments of `sealstone`, for a reporter whose files are in `folder`. */
 export const reporterArguments = ({ folder, url }: { readonly folder: string; readonly url: string }): readonly string[] => [
-  "reporter",
+  "feed",
+  "report",
   `${folder}/${SOURCES}`,
   "--seed-file",
   `${folder}/${SEED}`,

@@ -114,7 +114,7 @@ export const MARKET_CODE_DESCRIPTIONS: Readonly<Record<MarketCodeName, CodeDescr
   ),
   subaccountPaused: describe(
     "The guards have paused the subaccount. It can still cancel, deposit and reduce positions.",
-    "See why with `sealstone guard`. The pause ends by itself, or at once with the owner's `sealstone resume`.",
+    "See why with `sealstone guard`. The pause ends by itself, or at once with the owner's `sealstone guard resume`.",
   ),
   withdrawalLimit: describe(
     "This is more than is left of the owner's daily limit for withdrawals.",

@@ -141,7 +141,8 @@ async function prepare(pairing: Pairing, { validMs = terms.VALID_MS_DEFAULT, wai
   senderOf(here);
   const [, ...records] = await beforeSending(Promise.all([pairing.checked(), readRecord(here, signal), readRecord(peer, signal)]));
   const [ours, theirs] = records.map((record) => terms.bridgeStateOf(record, Date.now()));
-  if (ours === "unproven") throw refusal("bridgeUnproven", `The bridge "${here.bridge}" has had no relay yet. Start \`sealstone relay\`.`);
+  if (ours === "unproven")
+    throw refusal("bridgeUnproven", `The bridge "${here.bridge}" has had no relay yet. Start \`sealstone bridge relay\`.`);
   const stopped = ours !== "open" ? `${ours} here` : theirs !== "open" && theirs !== "unproven" ? `${theirs} on the peer` : undefined;
   if (stopped !== undefined) throw refusal("bridgeFrozen", `The bridge "${here.bridge}" is ${stopped}, so nothing was sent.`);
   return { bridge: here.bridge, validMs };

@@ -13,13 +13,14 @@ export const commands: ModuleCommands = {
   planForm: { fields: { packetFee: smallFeeAmount, gasFee: smallFeeAmount } },
   planDefaults: (terms) => ({ packetFee: terms.feePerTransaction, gasFee: terms.feePerOperation, holdMs: HOLD_MS_DEFAULT, ...NO_THAW }),
   add(program, ending) {
-    const bridge = program.command("bridge").description("show and manage the bridges to other chains").helpGroup(HELP_GROUPS.accounts);
+    const bridge = program.command("bridge").description("show and manage the bridges to other chains").helpGroup(HELP_GROUPS.venue);
     addReading(bridge);
     addCall(bridge, ending);
     addVenue(bridge);
-    addRelay(program);
-    addPledges(program, ending);
+    addRelay(bridge);
+    addPledges(bridge, ending);
   },
+  earlierNames: { relay: "bridge relay", pledge: "bridge pledge", release: "bridge release" },
   examples: {
     bridge: ["bridge show", "pay 12.50 USD --bridge venue --from 1 --to 2 --open"],
     "bridge show": ["bridge show", "bridge show venue --json"],
@@ -29,8 +30,11 @@ export const commands: ModuleCommands = {
     "bridge route": ["bridge route venue USD --limit 10000 --from 0", "bridge route venue USD --voucher HUSD --limit 10000 --from 0"],
     "bridge limit": ["bridge limit venue USD --limit 500 --seed-file guardian.seed"],
     "bridge freeze": ["bridge freeze venue --seed-file guardian.seed"],
-    relay: ["relay --from 9", "relay --node https://a.example --node https://b1.example,https://b2.example --seed-file relayer.seed"],
-    pledge: ["pledge 2 ETH --bridge venue --from 1"],
-    release: ["release 2 ETH --bridge venue --from 1"],
+    "bridge relay": [
+      "bridge relay --from 9",
+      "bridge relay --node https://a.example --node https://b1.example,https://b2.example --seed-file relayer.seed",
+    ],
+    "bridge pledge": ["bridge pledge 2 ETH --bridge venue --from 1"],
+    "bridge release": ["bridge release 2 ETH --bridge venue --from 1"],
   },
 };

@@ -34,12 +34,12 @@ export async function payOverBridge(
   return reportPacket(sending, `Paid ${amount.text} to ${payment.to} over ${options.bridge}`, options, fields);
 }
 
-export function addPledges(program: Command, ending: Ending): void {
+export function addPledges(parent: Command, ending: Ending): void {
   for (const [name, done, about] of [
     ["pledge", "Pledged", "lock an asset at its home, and post it as your collateral on another chain"],
     ["release", "Released", "take pledged collateral back to its home chain, as far as margin allows"],
   ] as const)
-    withKey(withPacketOptions(program.command(name)))
+    withKey(withPacketOptions(parent.command(name)))
       .description(about)
       .argument("<amount>", "a multiple of the lot of the voucher's spot market")
       .argument("<asset>", "as the chain of --node calls it; that may be either end")

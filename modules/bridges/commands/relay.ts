@@ -1,4 +1,4 @@
-/** `sealstone relay`: runs a relayer between two chains (BR10). */
+/** `sealstone bridge relay`: runs a relayer between two chains (BR10). */
 
 import process from "node:process";
 import type { Command } from "commander";
@@ -9,7 +9,6 @@ import { readSigner } from "../../../node/cli/testnet_account.ts";
 import { withSigner } from "../../../node/cli/trading.ts";
 import { durationOf } from "../../../node/command/duration.ts";
 import { usageFailure } from "../../../node/command/failure.ts";
-import { HELP_GROUPS } from "../../../node/command/help_groups.ts";
 import type { JsonChoice } from "../../../node/command/result.ts";
 import { disableDebuggerSignal } from "../../../node/command/signals.ts";
 import { defaultNodeUrl, peerUrlsOf } from "../../../node/command/testnet_registry.ts";
@@ -26,9 +25,8 @@ interface Options extends JsonChoice {
 
 const collect = (value: string, earlier: readonly string[] = []): readonly string[] => [...earlier, value];
 
-export function addRelay(program: Command): void {
-  withSigner(program.command("relay"))
-    .helpGroup(HELP_GROUPS.network)
+export function addRelay(parent: Command): void {
+  withSigner(parent.command("relay"))
     .summary("carry packets between two chains, and report forks")
     .description("Relay both ways, have claims paid and report forks, until SIGINT or SIGTERM. The account pays fees on both chains.")
     .option("--node <urls>", "twice: nodes of each chain, separated by commas; default: the testnet's first two clusters", collect)

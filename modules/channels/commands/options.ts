@@ -14,7 +14,7 @@ export type Choice = TrustChoice & JsonChoice & SignerChoice & { readonly store:
 
 export const withSigner = (command: Command): Command =>
   withTrustOptions(command)
-    .option("--seed-file <file>", "your key, as `sealstone keys` makes it; default: SEALSTONE_SEED")
+    .option("--seed-file <file>", "your key, as `sealstone account create` makes it; default: SEALSTONE_SEED")
     .addOption(fromOption());
 
 export const withStore = (command: Command): Command =>

@@ -1,9 +1,8 @@
-/** `sealstone forecast`: a node's forecast of load, or how the forecast would have done on a recorded series (FE12). */
+/** `sealstone fees forecast`: a node's forecast of load, or how the forecast would have done on a recorded series (FE12). */
 
 import type { Command } from "commander";
 import { clientOf, orFail, type TrustChoice, withTrustOptions } from "../../../node/cli/client.ts";
 import { usageFailure } from "../../../node/command/failure.ts";
-import { HELP_GROUPS } from "../../../node/command/help_groups.ts";
 import { integerOf } from "../../../node/command/options.ts";
 import { formatTable, type JsonChoice, printResult } from "../../../node/command/result.ts";
 import { FORECAST_SERIES, WINDOW_STEPS } from "../../../types/fees/forecast.ts";
@@ -12,11 +11,10 @@ import { GATE_STEPS } from "../forecast/forecaster.ts";
 
 type Options = TrustChoice & JsonChoice & { readonly columns?: string; readonly ahead?: string; readonly skip?: string };
 
-export const FORECAST_EXAMPLES = ["forecast", "forecast load.csv --ahead 60"];
+export const FORECAST_EXAMPLES = ["fees forecast", "fees forecast load.csv --ahead 60"];
 
-export function addForecast(program: Command): void {
-  withTrustOptions(program.command("forecast"))
-    .helpGroup(HELP_GROUPS.chain)
+export function addForecast(fees: Command): void {
+  withTrustOptions(fees.command("forecast"))
     .description("show a node's forecast of load, or score the forecast on a recorded series")
     .argument("[file]", "a CSV file with a row of counts for each step")
     .option("--columns <a,b>", "the file's columns to add up (default: all but times and row numbers)")
@@ -27,7 +25,7 @@ export function addForecast(program: Command): void {
 
 async function show(options: Options): Promise<void> {
   const ofFile = (["columns", "ahead", "skip"] as const).find((name) => options[name] !== undefined);
-  if (ofFile !== undefined) throw usageFailure(`--${ofFile} needs a file, as in: sealstone forecast load.csv`);
+  if (ofFile !== undefined) throw usageFailure(`--${ofFile} needs a file, as in: sealstone fees forecast load.csv`);
   const client = clientOf(options);
   const all = await Promise.all(FORECAST_SERIES.map((series) => client.read((rpc) => rpc.forecast({ series }))));
   const rows = all.map(({ series, near }) => [

@@ -2,6 +2,7 @@
 
 import type { ModuleCommands } from "../../../node/cli/commands.ts";
 import { answered, rpcOf } from "../../../node/cli/node_option.ts";
+import { HELP_GROUPS } from "../../../node/command/help_groups.ts";
 import { parametersFrom } from "../parameters.ts";
 import { addForecast, FORECAST_EXAMPLES } from "./forecast.ts";
 import { planForm } from "./plan_form.ts";
@@ -11,10 +12,12 @@ export const commands: ModuleCommands = {
   planDefaults: (terms) => ({ ...parametersFrom(terms), transactionTarget: undefined, gasTarget: undefined }),
   planForm,
   add(program) {
-    addPrices(program);
-    addForecast(program);
+    const fees = program.command("fees").description("show the prices of transactions, and forecast the load").helpGroup(HELP_GROUPS.venue);
+    addPrices(fees);
+    addForecast(fees);
   },
-  examples: { fees: ["fees", "fees --json"], forecast: FORECAST_EXAMPLES },
+  earlierNames: { forecast: "fees forecast" },
+  examples: { fees: ["fees", "fees forecast"], "fees show": ["fees", "fees show --json"], "fees forecast": FORECAST_EXAMPLES },
   /** The floors are the fixed fees of genesis, and the operators choose the targets. */
   async planDraft(choice) {
     const { genesis } = answered(await rpcOf(choice).genesis(), choice);

@@ -13,10 +13,10 @@ import { FEE_ACCOUNT } from "../../../types/transactions/transaction.ts";
 
 const HEAVY = "\nAn operation with more than 1 gas pays that for each gas.";
 
-export function addPrices(program: Command): void {
-  program
-    .command("fees")
-    .description("show the prices of transactions, how busy the chain is, and what a transfer should offer")
+export function addPrices(fees: Command): void {
+  fees
+    .command("show", { isDefault: true })
+    .description("show the prices of transactions, how busy the chain is, and what a transfer should offer (the default)")
     .addOption(nodeOption())
     .action(async (options: NodeChoice & JsonChoice) => {
       const rpc = rpcOf(options);

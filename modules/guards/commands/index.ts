@@ -1,4 +1,4 @@
-/** The commands of the guards: `sealstone guard`, `resume` and `surveil`. */
+/** The commands of the guards: `sealstone guard`. */
 
 import type { Command } from "commander";
 import { type GuardReceipt, type GuardsClient, guards, type Receipt } from "../../../client/index.ts";
@@ -28,14 +28,13 @@ export const commands: ModuleCommands = {
   add(program) {
     const guard = program.command("guard").description("limit what a runaway bot or a stolen key can lose").helpGroup(HELP_GROUPS.trading);
     for (const add of [addReading, addLimits, addProtection, addSecondKey]) add(guard);
-    addSigned(program, "resume", "end a pause at once, as the owner or its second key")
-      .helpGroup(HELP_GROUPS.trading)
+    addSigned(guard, "resume", "end a pause at once, as the owner or its second key")
       .argument(...OWNER)
       .option("--subaccount <number>", "default: all that are paused")
       .action(async (owner: string | undefined, options: Options) => {
         reportOn(options, await sent((await signerOf(options)).resume({ ...(await guardedOf(owner, options)), ...FAST })), "resumed");
       });
-    addSurveil(program);
+    addSurveil(guard);
   },
   planDefaults: () => DEFAULT_GUARD_PARAMETERS,
   planForm: {
@@ -45,6 +44,7 @@ export const commands: ModuleCommands = {
       requireRange(values.lossUnitsMin, { name: "lossUnitsMin", min: 1, max: 2 ** 32 - 1 });
     },
   },
+  earlierNames: { resume: "guard resume", surveil: "guard surveil" },
   examples: {
     guard: ["guard --from 1", "guard set --loss 500 --from 1", "guard pause --from 1", "guard list"],
     "guard status": ["guard status --from 1", "guard status ACCOUNT --subaccount 2 --json"],
@@ -56,8 +56,8 @@ export const commands: ModuleCommands = {
     "guard strike": ["guard strike ACCOUNT --seed-file second.seed"],
     "guard lift": ["guard lift ACCOUNT 20000 USD --seed-file second.seed"],
     "guard rescue": ["guard rescue ACCOUNT 20000 USD --subaccount 1 --seed-file second.seed"],
-    surveil: SURVEIL_EXAMPLES,
-    resume: ["resume --from 1", "resume ACCOUNT --seed-file second.seed"],
+    "guard surveil": SURVEIL_EXAMPLES,
+    "guard resume": ["guard resume --from 1", "guard resume ACCOUNT --seed-file second.seed"],
   },
 };
 

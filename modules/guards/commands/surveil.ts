@@ -1,16 +1,18 @@
-/** `sealstone surveil`: the learned detector on a node's events (X128), or its figures on a recording (X129). It sends nothing. */
+/** `sealstone guard surveil`: the learned detector on a node's events (X128), or its figures on a recording (X129). It sends nothing. */
 
 import type { Command } from "commander";
 import { orFail, withTrustOptions } from "../../../node/cli/client.ts";
 import { usageFailure } from "../../../node/command/failure.ts";
-import { HELP_GROUPS } from "../../../node/command/help_groups.ts";
 import type { SurveilOptions } from "./surveil_options.ts";
 
-export const SURVEIL_EXAMPLES = ["surveil", "surveil --learn 2h --since 1200 --json", "surveil --evaluate messages.csv.gz"];
+export const SURVEIL_EXAMPLES = [
+  "guard surveil",
+  "guard surveil --learn 2h --since 1200 --json",
+  "guard surveil --evaluate messages.csv.gz",
+];
 
-export function addSurveil(program: Command): void {
-  withTrustOptions(program.command("surveil"))
-    .helpGroup(HELP_GROUPS.trading)
+export function addSurveil(guard: Command): void {
+  withTrustOptions(guard.command("surveil"))
     .description("learn how accounts usually trade, and name those that differ; it only advises, and pauses nobody")
     .option("--learn <time>", "learn from so much block time before scoring (default: 30m)")
     .option("--window <time>", "score each account once in so much block time (default: 1m)")

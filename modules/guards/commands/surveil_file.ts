@@ -1,4 +1,4 @@
-/** `sealstone surveil --evaluate`: prints the figures of X129. */
+/** `sealstone guard surveil --evaluate`: prints the figures of X129. */
 
 import { usageFailure } from "../../../node/command/failure.ts";
 import { integerOf } from "../../../node/command/options.ts";

@@ -1,4 +1,4 @@
-/** `sealstone surveil` on a node's events: it learns first, and then prints one line for each alarm (X128). */
+/** `sealstone guard surveil` on a node's events: it learns first, and then prints one line for each alarm (X128). */
 
 import process from "node:process";
 import type { WatchedEvent } from "../../../client/index.ts";

@@ -1,4 +1,4 @@
-/** The options of `sealstone surveil`. */
+/** The options of `sealstone guard surveil`. */
 
 import type { TrustChoice } from "../../../node/cli/client.ts";
 import { integerOf } from "../../../node/command/options.ts";

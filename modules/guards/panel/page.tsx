@@ -53,7 +53,7 @@ export function Page({ node, route }: PageProps) {
         <p>
           {countOf(pauses.length, "subaccount")} paused now. So far {countOf(overview.paused, "pause")}, {numberText(overview.resumed)}{" "}
           resumed, {countOf(overview.washPairs, "wash-trading pair")}, {countOf(overview.frontRuns, "front-run")}, and{" "}
-          {countOf(overview.protectedOwners, "owner")} with a second key. An owner ends a pause with <code>sealstone resume</code>.
+          {countOf(overview.protectedOwners, "owner")} with a second key. An owner ends a pause with <code>sealstone guard resume</code>.
         </p>
         <Table
           heads={["Owner", "Subaccount", "Why", "Ends in"]}

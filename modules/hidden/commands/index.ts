@@ -28,7 +28,10 @@ export const commands: ModuleCommands = {
   planForm,
   planDefaults: ({ amountOf }) => ({ accountFee: amountOf(0), patienceMs: PATIENCE_MS, pools: "" }),
   add(program) {
-    const parent = program.command("hidden").description("trade in hidden auctions and with private margin").helpGroup(HELP_GROUPS.trading);
+    const parent = program
+      .command("hidden")
+      .description("trade in hidden auctions and with private margin")
+      .helpGroup(HELP_GROUPS.experimental);
     addOwnerCommands(parent);
     addMarginCommands(parent);
     addVenueCommands(parent);

@@ -36,7 +36,7 @@ export class LendingContext extends MarginContext {
   /** The asset of the named pool, or else of the only one. */
   async pool(name: AssetName | undefined): Promise<TradedAsset> {
     const pools = await this.pools();
-    if (pools.length === 0) throw inputError("The chain has no pool. It opens when the venue runs `sealstone collateral set`.");
+    if (pools.length === 0) throw inputError("The chain has no pool. It opens when the venue runs `sealstone lend collateral set`.");
     const assets = await this.lookUp((catalog) => pools.map(({ asset }) => findTradedAsset(catalog, asset)));
     const named = name === undefined ? undefined : await this.lookUp((catalog) => findTradedAsset(catalog, name));
     const [found, other] = assets.filter(({ asset }) => named === undefined || asset === named.asset);

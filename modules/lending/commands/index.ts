@@ -1,4 +1,4 @@
-/** The commands of lending: `sealstone lend` for lenders, and `sealstone collateral` for debtors and the venue. */
+/** The commands of lending: `sealstone lend` for lenders, and below it `collateral` for debtors and the venue. */
 
 import type { Command } from "commander";
 import { type CollateralTerms, type LendingClient, lending } from "../../../client/index.ts";
@@ -21,25 +21,32 @@ export const commands: ModuleCommands = {
   planDefaults: () => ({ collateral: "", periodSeconds: PERIOD_SECONDS_DEFAULT }),
   planForm,
   add(program) {
-    addLend(program.command("lend").description("lend money to margin accounts, and earn interest"));
-    const collateral = program.command("collateral").description("post other assets as margin, and borrow against them");
+    const lend = program.command("lend").description("lend money to margin accounts, or borrow against collateral");
+    addLend(lend);
+    const collateral = lend.command("collateral").description("post other assets as margin, and borrow against them");
     addCollateral(collateral);
     addVenue(collateral);
   },
   planDraft: async () => ({ collateral: "", periodSeconds: PERIOD_SECONDS_DEFAULT }),
+  earlierNames: { collateral: "lend collateral" },
   examples: {
     lend: ["lend pools", "lend supply 10000 --from 1", "lend redeem all --from 1"],
     "lend pools": ["lend pools"],
     "lend supply": ["lend supply 10000 USD --from 1"],
     "lend redeem": ["lend redeem 500 --from 1", "lend redeem all --from 1"],
     "lend status": ["lend status --from 1", "lend status ACCOUNT --asset USD --json"],
-    collateral: ["collateral list", "collateral post 2 ETH --from 1", "margin withdraw 1000 --from 1", "collateral status --from 1"],
-    "collateral list": ["collateral list"],
-    "collateral post": ["collateral post 2 ETH --from 1"],
-    "collateral release": ["collateral release all ETH --from 1"],
-    "collateral status": ["collateral status --from 1", "collateral status ACCOUNT --subaccount 2 --json"],
-    "collateral set": ["collateral set ETH/USD --haircut 20% --cap 500000 --from 0"],
-    "collateral lower-cap": ["collateral lower-cap ETH 100000 --seed-file guardian.seed"],
+    "lend collateral": [
+      "lend collateral list",
+      "lend collateral post 2 ETH --from 1",
+      "perp withdraw 1000 --from 1",
+      "lend collateral status --from 1",
+    ],
+    "lend collateral list": ["lend collateral list"],
+    "lend collateral post": ["lend collateral post 2 ETH --from 1"],
+    "lend collateral release": ["lend collateral release all ETH --from 1"],
+    "lend collateral status": ["lend collateral status --from 1", "lend collateral status ACCOUNT --subaccount 2 --json"],
+    "lend collateral set": ["lend collateral set ETH/USD --haircut 20% --cap 500000 --from 0"],
+    "lend collateral lower-cap": ["lend collateral lower-cap ETH 100000 --seed-file guardian.seed"],
   },
 };
 
@@ -97,7 +104,7 @@ function addCollateral(collateral: Command): void {
       const assets = await orFail(readerOf(options).collateral());
       print(options, assets, describeCollateral(assets));
     });
-  addOwn(collateral, "post", "move an asset from your account into a margin account; `margin withdraw` then borrows")
+  addOwn(collateral, "post", "move an asset from your account into a margin account; `perp withdraw` then borrows")
     .argument("<amount>", "a multiple of the spot market's lot")
     .argument(...ASSET)
     .action(async (amount: string, asset: string, options: Options) => {
@@ -117,7 +124,8 @@ function addCollateral(collateral: Command): void {
       const { client, owner } = await ownerToRead(account, options);
       const { subaccount } = own(options);
       const loan = await orFail(client.loan({ owner, subaccount }));
-      if (loan === undefined) throw usageFailure(`subaccount ${subaccount} is no margin account; see: sealstone collateral post --help`);
+      if (loan === undefined)
+        throw usageFailure(`subaccount ${subaccount} is no margin account; see: sealstone lend collateral post --help`);
       print(options, loan, describeLoan(loan));
     });
 }

@@ -3,7 +3,7 @@
 import type { CollateralView, LenderView, LoanView, PoolView } from "../../../client/index.ts";
 import { table, timeOf } from "../../margin/commands/text.ts";
 
-const NOTHING_LISTED = "No asset is collateral. The venue lists one with: sealstone collateral set ETH/USD --haircut 20% --cap 500000";
+const NOTHING_LISTED = "No asset is collateral. The venue lists one with: sealstone lend collateral set ETH/USD --haircut 20% --cap 500000";
 
 const indexOf = ({ isLive }: { readonly isLive: boolean }): string => (isLive ? "valid" : "stale");
 

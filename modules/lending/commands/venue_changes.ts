@@ -39,7 +39,7 @@ function describe({ catalog, names }: changes.RunningChain, { market, feed: numb
   const feed = names.feeds?.find((each) => each.feed === number)?.symbol ?? "";
   const haircut = formatPercent(haircutPpm);
   const cap = spot === undefined ? `${capUnits}` : formatGrains(spot.quote, BigInt(capUnits) * BigInt(spot.quote.unit));
-  const words = ["collateral", "set", `${market}`, "--feed", feed, "--haircut", haircut, "--cap", cap];
+  const words = ["lend", "collateral", "set", `${market}`, "--feed", feed, "--haircut", haircut, "--cap", cap];
   const remedy = changes.announcing(words, announcementOf(lending, "setCollateral", { market, feed: number, haircutPpm, capUnits }));
   return { key: `modules.lending.collateral.${spot?.symbol ?? market}`, feed, haircut, cap, remedy };
 }

@@ -94,7 +94,7 @@ export async function setTopUp(
   const grains = grainsOrZeroOf((await context.funded(id)).quote, limit, "limit");
   const from = ownAccount(context, subaccountOf(source, "source"));
   if (grains > 0 && (await openingOf(context, from)).length > 0)
-    throw inputError(`The source, subaccount ${source}, is not open. Deposit into it first, as in \`sealstone deposit 5000 USD\`.`);
+    throw inputError(`The source, subaccount ${source}, is not open. Deposit into it first, as in \`sealstone spot deposit 5000 USD\`.`);
   return context.send([context.module.operations.setTopUp({ subaccount: id.subaccount, source, grains })], how);
 }
 

@@ -63,7 +63,8 @@ export class MarginContext extends MarketsContext {
           ({ series, symbol, market }) => series && [symbol, `${market}`].includes(`${name}`.trim().toUpperCase()),
         );
         if (other !== undefined) throw new InputError(notPerpetual(other));
-        if (contracts.length === 0) throw new InputError("the chain has no perpetuals; the venue lists one with `sealstone contract open`");
+        if (contracts.length === 0)
+          throw new InputError("the chain has no perpetuals; the venue lists one with `sealstone perp contract open`");
         return findMarket({ markets: contracts }, name, "perpetual");
       });
     } catch (error) {
@@ -107,7 +108,7 @@ export class MarginContext extends MarketsContext {
   async funded(id: MarginAccountId): Promise<Output<"health"> & { readonly quote: TradedAsset }> {
     const health = await this.health(id);
     if (health === undefined)
-      throw inputError(`Subaccount ${id.subaccount} holds no margin. Deposit first, as in \`sealstone margin deposit 1000\`.`);
+      throw inputError(`Subaccount ${id.subaccount} holds no margin. Deposit first, as in \`sealstone perp deposit 1000\`.`);
     return { ...health, quote: await this.lookUp((catalog) => findTradedAsset(catalog, health.asset)) };
   }
 

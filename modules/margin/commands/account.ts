@@ -1,4 +1,4 @@
-/** `sealstone margin status`, `deposit` and the other commands for a margin account's money and settings, and `sealstone positions`. */
+/** `sealstone perp status`, `deposit` and the other commands for a margin account's money and settings, and `sealstone perp positions`. */
 
 import type { Command } from "commander";
 import { orFail, sent, succeeded, withTrustOptions } from "../../../node/cli/client.ts";
@@ -23,7 +23,7 @@ export function addStatus(margin: Command): void {
       const { client, id } = await accountToRead(account, options);
       const health = await orFail(client.health(id));
       if (health === undefined)
-        throw usageFailure(`subaccount ${id.subaccount} holds no margin; deposit with: sealstone margin deposit 1000`);
+        throw usageFailure(`subaccount ${id.subaccount} holds no margin; deposit with: sealstone perp deposit 1000`);
       const orders = await orFail(client.orders(id));
       print(options, { ...health, orders }, describeHealth(health, orders));
     });
@@ -84,8 +84,8 @@ export function addSettings(margin: Command): void {
   );
 }
 
-export function addPositions(program: Command): void {
-  withTrustOptions(withAccount(program.command("positions").description("list the perpetual positions of an account")))
+export function addPositions(perp: Command): void {
+  withTrustOptions(withAccount(perp.command("positions").description("list the perpetual positions of an account")))
     .argument(...ACCOUNT)
     .option("--prove", "verify each position, or that there is none, against what the validators certified")
     .action(async (account: string | undefined, options: Options & { readonly prove?: true }) => {

@@ -5,6 +5,7 @@ import { orFail } from "../../../node/cli/client.ts";
 import type { ModuleCommands } from "../../../node/cli/commands.ts";
 import { nodeOption } from "../../../node/cli/node_option.ts";
 import { print } from "../../../node/cli/trading.ts";
+import { HELP_GROUPS } from "../../../node/command/help_groups.ts";
 import { integerOf } from "../../../node/command/options.ts";
 import { DEFAULT_CONTRACT_FEES, LISTED_ACCOUNTS_MAX } from "../wire/contracts.ts";
 import { addMoney, addPositions, addSettings, addStatus } from "./account.ts";
@@ -20,49 +21,64 @@ export const commands: ModuleCommands = {
   planDefaults: () => ({ contracts: "", ...DEFAULT_CONTRACT_FEES }),
   planForm,
   add(program) {
-    const margin = program.command("margin").description("trade perpetuals, and manage a margin account");
-    for (const add of [addContracts, addStatus, addMoney, addWithdrawals, addOrders, addTriggers, addSettings, addRisk]) add(margin);
-    addPositions(program);
-    addLiquidation(program);
-    addProfitTerms(addVenue(program));
+    const perp = program
+      .command("perp")
+      .helpGroup(HELP_GROUPS.trading)
+      .summary("trade perpetuals, and manage a margin account")
+      .description("trade perpetuals, and manage a margin account");
+    const contract = perp
+      .command("contract")
+      .description("list the perpetuals; for the venue: open one, change its terms, or pay into its insurance fund");
+    addContracts(contract);
+    addProfitTerms(addVenue(contract));
+    for (const add of [addStatus, addPositions, addMoney, addWithdrawals, addOrders, addTriggers, addSettings, addRisk, addLiquidation])
+      add(perp);
   },
   planDraft: async () => ({ contracts: "", ...DEFAULT_CONTRACT_FEES }),
+  earlierNames: {
+    margin: "perp",
+    "margin contracts": "perp contract list",
+    contract: "perp contract",
+    positions: "perp positions",
+    takeover: "perp takeover",
+    backstop: "perp backstop",
+  },
   examples: {
-    margin: ["margin contracts", "margin deposit 1000 --from 1", "margin buy 0.05 BTC-PERP --from 1", "margin status --from 1"],
-    "margin contracts": ["margin contracts"],
-    "margin status": ["margin status --from 1", "margin status ACCOUNT --subaccount 2 --json"],
-    "margin notices": ["margin notices --from 1"],
-    "margin deposit": ["margin deposit 1000 USD --from 1", "margin deposit 200 --subaccount 2 --isolated --from 1"],
-    "margin withdraw": ["margin withdraw 500 --from 1", "margin withdraw all --from 1"],
-    "margin withdrawals": ["margin withdrawals --from 1"],
-    "margin move": ["margin move 200 --to 2 --isolated --from 1"],
-    "margin buy": ["margin buy 0.05 BTC-PERP --from 1", "margin buy 0.05 BTC-PERP --price 95000 --mode postOnly --from 1"],
-    "margin sell": ["margin sell 0.05 BTC-PERP --price 120000 --reduce-only --from 1"],
-    "margin close": ["margin close BTC-PERP --from 1"],
-    "margin cancel": ["margin cancel --from 1", "margin cancel --trigger 1 --from 1"],
-    "margin stop": ["margin stop BTC-PERP 95000 --from 1"],
-    "margin take-profit": ["margin take-profit BTC-PERP 120000 --size 0.02 --from 1"],
-    "margin mode": ["margin mode isolated --subaccount 2 --from 1"],
-    "margin top-up": ["margin top-up 5000 --from 1"],
-    "margin close-account": ["margin close-account --subaccount 2 --from 1"],
-    "margin risk": ["margin risk --count 5"],
-    positions: ["positions --from 1", "positions ACCOUNT --prove --chain CHAIN_ID"],
-    takeover: ["takeover", "takeover ACCOUNT --share 50% --from 1", "takeover --fund BTC-PERP --size 0.1 --from 1"],
-    backstop: ["backstop", "backstop 50000 --from 1"],
-    "contract open": ["contract open SOL/USD --tick 0.01 --lot 0.1 --initial-rate 20% --cap 2000000 --from 0"],
-    "contract set": ["contract set BTC-PERP --cap 20000000 --from 0"],
-    "contract lower-cap": ["contract lower-cap BTC-PERP 1000000 --seed-file guardian.seed"],
-    "contract profit-wait": ["contract profit-wait 12h --from 0"],
-    "contract freeze-profits": ["contract freeze-profits 3d --seed-file guardian.seed"],
-    "contract settle": ["contract settle SOL-PERP --from 0"],
-    "contract fund": ["contract fund BTC-PERP 200000 --from 0"],
-    "contract collect": ["contract collect --from 0"],
+    perp: ["perp contract list", "perp deposit 1000 --from 1", "perp buy 0.05 BTC-PERP --from 1", "perp status --from 1"],
+    "perp contract list": ["perp contract list"],
+    "perp status": ["perp status --from 1", "perp status ACCOUNT --subaccount 2 --json"],
+    "perp notices": ["perp notices --from 1"],
+    "perp deposit": ["perp deposit 1000 USD --from 1", "perp deposit 200 --subaccount 2 --isolated --from 1"],
+    "perp withdraw": ["perp withdraw 500 --from 1", "perp withdraw all --from 1"],
+    "perp withdrawals": ["perp withdrawals --from 1"],
+    "perp move": ["perp move 200 --to 2 --isolated --from 1"],
+    "perp buy": ["perp buy 0.05 BTC-PERP --from 1", "perp buy 0.05 BTC-PERP --price 95000 --mode postOnly --from 1"],
+    "perp sell": ["perp sell 0.05 BTC-PERP --price 120000 --reduce-only --from 1"],
+    "perp close": ["perp close BTC-PERP --from 1"],
+    "perp cancel": ["perp cancel --from 1", "perp cancel --trigger 1 --from 1"],
+    "perp stop": ["perp stop BTC-PERP 95000 --from 1"],
+    "perp take-profit": ["perp take-profit BTC-PERP 120000 --size 0.02 --from 1"],
+    "perp mode": ["perp mode isolated --subaccount 2 --from 1"],
+    "perp top-up": ["perp top-up 5000 --from 1"],
+    "perp close-account": ["perp close-account --subaccount 2 --from 1"],
+    "perp risk": ["perp risk --count 5"],
+    "perp positions": ["perp positions --from 1", "perp positions ACCOUNT --prove --chain CHAIN_ID"],
+    "perp takeover": ["perp takeover", "perp takeover ACCOUNT --share 50% --from 1", "perp takeover --fund BTC-PERP --size 0.1 --from 1"],
+    "perp backstop": ["perp backstop", "perp backstop 50000 --from 1"],
+    "perp contract open": ["perp contract open SOL/USD --tick 0.01 --lot 0.1 --initial-rate 20% --cap 2000000 --from 0"],
+    "perp contract set": ["perp contract set BTC-PERP --cap 20000000 --from 0"],
+    "perp contract lower-cap": ["perp contract lower-cap BTC-PERP 1000000 --seed-file guardian.seed"],
+    "perp contract profit-wait": ["perp contract profit-wait 12h --from 0"],
+    "perp contract freeze-profits": ["perp contract freeze-profits 3d --seed-file guardian.seed"],
+    "perp contract settle": ["perp contract settle SOL-PERP --from 0"],
+    "perp contract fund": ["perp contract fund BTC-PERP 200000 --from 0"],
+    "perp contract collect": ["perp contract collect --from 0"],
   },
 };
 
-function addContracts(margin: Command): void {
-  margin
-    .command("contracts")
+function addContracts(contract: Command): void {
+  contract
+    .command("list")
     .description("list the perpetuals with their marks, funding and margin rates")
     .addOption(nodeOption())
     .action(async (options: Options) => {
@@ -71,8 +87,8 @@ function addContracts(margin: Command): void {
     });
 }
 
-function addRisk(margin: Command): void {
-  margin
+function addRisk(perp: Command): void {
+  perp
     .command("risk")
     .description("show open interest, insurance funds, and accounts by their distance to liquidation")
     .argument("[asset]", "a quote asset; default: the one in which the contracts are quoted")

@@ -1,4 +1,4 @@
-/** `sealstone margin withdrawals`, and `sealstone contract profit-wait` and `freeze-profits` (X160, X161). */
+/** `sealstone perp withdrawals`, and `sealstone perp contract profit-wait` and `freeze-profits` (X160, X161). */
 
 import type { Command } from "commander";
 import { orFail, sent } from "../../../node/cli/client.ts";

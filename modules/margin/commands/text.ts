@@ -8,7 +8,7 @@ import type { BackstopView, MarginNotice, ProvenPosition } from "../client/reads
 import { bandNameOf, HEALTH_WORDS, TRIGGER_WORDS } from "../client/views.ts";
 
 const NONE = "-";
-const NO_CONTRACTS = "No perpetual is listed. The venue lists one with: sealstone contract open BTC/USD --tick 0.5 --lot 0.001";
+const NO_CONTRACTS = "No perpetual is listed. The venue lists one with: sealstone perp contract open BTC/USD --tick 0.5 --lot 0.001";
 
 export const timeOf = (ms: number): string => new Date(ms).toISOString().replace(/\.\d+Z$/, "Z");
 

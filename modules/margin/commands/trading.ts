@@ -1,4 +1,4 @@
-/** `sealstone margin buy`, `sell`, `close`, `stop`, `take-profit` and `cancel`. */
+/** `sealstone perp buy`, `sell`, `close`, `stop`, `take-profit` and `cancel`. */
 
 import type { Command } from "commander";
 import { findMarket, type IcebergRequest, type MarginOrderResult } from "../../../client/index.ts";
@@ -46,7 +46,7 @@ export function addOrders(margin: Command): void {
       .option("--reduce-only", "cut the order to the position, so that it never opens or reverses one")
       .option(...VISIBLE)
       .action(async (size: string, market: string, options: OrderOptions) => {
-        if (/[a-z]/i.test(size)) throw usageFailure(`the size comes first, as in: sealstone margin ${side} 0.5 BTC-PERP`);
+        if (/[a-z]/i.test(size)) throw usageFailure(`the size comes first, as in: sealstone perp ${side} 0.5 BTC-PERP`);
         if (options.visible !== undefined) return iceberg({ side, size, market, visible: options.visible }, options);
         const order = { ...termsOf(options), market, size, reduceOnly: options.reduceOnly };
         await reportOrder(options, async () => (await signerOf(options))[side](order));

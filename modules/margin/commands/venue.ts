@@ -1,4 +1,4 @@
-/** `sealstone contract open`, `set`, `settle`, `lower-cap`, `fund` and `collect`: what the venue does with perpetuals (X29). */
+/** `sealstone perp contract open`, `set`, `settle`, `lower-cap`, `fund` and `collect`: what the venue does with perpetuals (X29). */
 
 import type { Command } from "commander";
 import type { ContractTerms } from "../../../client/index.ts";
@@ -20,8 +20,7 @@ const withTerms = (command: Command, otherwise: (listed: string) => string): Com
 const termsIn = ({ initialRate, cap, takerFee, makerFee }: ContractTerms) => ({ initialRate, cap, takerFee, makerFee, prove: false });
 
 /** Returns what adds further subcommands. */
-export function addVenue(program: Command): (name: string, about: string) => Command {
-  const contract = program.command("contract").description("for the venue: list a perpetual, change its terms, or feed its fund");
+export function addVenue(contract: Command): (name: string, about: string) => Command {
   const add = (name: string, about: string): Command => withSigner(contract.command(name).description(about)).addOption(nodeOption());
   const open = add("open", "list a perpetual on a price feed, or announce that")
     .argument("<feed>", "a feed's symbol, such as BTC/USD")

@@ -78,7 +78,19 @@ function opening(wanted: Wanted, { feed, quote }: { readonly feed: Feed; readonl
   const steps = { lot: Number(parseUnits(wanted.lot, sizeDecimals)), tick: Number(parseUnits(wanted.tick, feed.decimals)) };
   const input = { feed: feed.feed, asset: quote.asset, sizeDecimals, ...steps, ...termsOf(wanted) };
   const asset = quote.isNamed ? quote.symbol : `${quote.asset}`;
-  const words = ["contract", "open", feed.symbol, "--asset", asset, "--tick", wanted.tick, "--lot", wanted.lot, ...flagsOf(wanted, quote)];
+  const words = [
+    "perp",
+    "contract",
+    "open",
+    feed.symbol,
+    "--asset",
+    asset,
+    "--tick",
+    wanted.tick,
+    "--lot",
+    wanted.lot,
+    ...flagsOf(wanted, quote),
+  ];
   return changes.announcing(words, announcementOf(margin, "openContract", input));
 }
 
@@ -101,7 +113,7 @@ function compareContract(
   const pairs = Object.fromEntries(
     Object.entries(before).map(([name, text]) => [name, [text, after[name as keyof typeof after]] as const]),
   );
-  const words = ["contract", "set", `${own.market}`, ...flagsOf(wanted, market.quote)];
+  const words = ["perp", "contract", "set", `${own.market}`, ...flagsOf(wanted, market.quote)];
   const setting = changes.announcing(words, announcementOf(margin, "setTerms", { market: own.market, ...termsOf(wanted) }));
   return [
     ...changes.changedOf(key, sizes, changes.fixed("to replace the contract, take it out of the file, apply that, and then add it again")),
@@ -119,7 +131,7 @@ function removalOf(own: Present, market: MarketInfo | undefined): changes.Differ
   if (market?.state !== "cancelsOnly")
     return { sign: "-", key, text: "becomes cancel-only, and is then settled", remedy: settingState(own, "cancelsOnly"), caution };
   const remedy = changes.announcing(
-    ["contract", "settle", `${own.market}`],
+    ["perp", "contract", "settle", `${own.market}`],
     announcementOf(margin, "settleContract", { market: own.market }),
   );
   return { sign: "-", key, text: "is settled", remedy, caution };

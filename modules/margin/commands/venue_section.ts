@@ -93,7 +93,7 @@ perpetuals:
       const count = list.slice(0, bounds.CONTRACT_LIST_BYTES_MAX + 1).split(",").length - 1;
       refuse(
         ["contracts"],
-        `a genesis has space for the first ${count} of these contracts; open the others later with "sealstone contract open"`,
+        `a genesis has space for the first ${count} of these contracts; open the others later with "sealstone perp contract open"`,
       );
     }
     at(["contracts"], () => bounds.parseContractList(list));

@@ -53,7 +53,7 @@ async function checkListing(t: Test, { clientOf, setMark }: ServedVenue): Promis
     makerFee: "-0.01%",
     fund: { equity: "5000", floor: "3750", size: "0.000" },
   });
-  await t.rejects(markets.buy({ market, size: "1" }), refused(/is a perpetual\. Trade it with `sealstone margin buy`/));
+  await t.rejects(markets.buy({ market, size: "1" }), refused(/is a perpetual\. Trade it with `sealstone perp buy`/));
 }
 
 async function checkTrading(t: Test, { clientOf, setMark }: ServedVenue): Promise<void> {

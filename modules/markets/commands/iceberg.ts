@@ -1,4 +1,4 @@
-/** X66: runs an iceberg for `sealstone buy` and `sell` and those of margin, and prints its progress. The first Ctrl-C cancels the open slice, the second ends
+/** X66: runs an iceberg for `sealstone spot buy` and `sell` and those of margin, and prints its progress. The first Ctrl-C cancels the open slice, the second ends
  *  the command. */
 
 import process from "node:process";

@@ -4,13 +4,14 @@ import { isNotFound } from "../../../client/http.ts";
 import { createRouteCaller } from "../../../client/route_caller.ts";
 import type { ModuleCommands } from "../../../node/cli/commands.ts";
 import { answered, baseUrlOf, type NodeChoice, REQUEST_DEADLINE_MS } from "../../../node/cli/node_option.ts";
+import { HELP_GROUPS } from "../../../node/command/help_groups.ts";
 import { marketsFromJson, marketsSchema } from "../../../node/config/genesis_file.ts";
 import { marketParametersCodec } from "../../../types/genesis.ts";
 import { DEFAULT_MARKET_FIGURES } from "../../../types/markets/markets.ts";
 import { marketsRoute } from "../../../types/markets/routes.ts";
 import { findMarketsError, MARKETS_GENESIS_ADVICE } from "../state/genesis_markets.ts";
 import { planForm } from "./plan_form.ts";
-import { addReading } from "./reading.ts";
+import { addMarketList, addReading } from "./reading.ts";
 import { addTrading } from "./trading.ts";
 import { addVenue } from "./venue.ts";
 
@@ -18,29 +19,58 @@ export const commands: ModuleCommands = {
   planForm,
   planDefaults: ({ amountOf }) => ({ subaccountFee: amountOf(-2), ...DEFAULT_MARKET_FIGURES }),
   add(program, ending) {
-    addReading(program);
-    addTrading(program, ending);
-    addVenue(program);
+    const spot = program
+      .command("spot")
+      .helpGroup(HELP_GROUPS.trading)
+      .summary("trade in spot markets, and see their order books")
+      .description("trade in spot markets, and see their order books");
+    const market = spot.command("market").description("list the markets; for the venue: open one, or set its state");
+    addMarketList(market);
+    addVenue(market);
+    addReading(spot);
+    addTrading(spot, ending);
   },
   planParameters,
   planDraft,
+  earlierNames: {
+    markets: "spot market list",
+    market: "spot market",
+    ticker: "spot ticker",
+    book: "spot book",
+    orders: "spot orders",
+    fills: "spot fills",
+    buy: "spot buy",
+    sell: "spot sell",
+    cancel: "spot cancel",
+    deposit: "spot deposit",
+    withdraw: "spot withdraw",
+    "order-limit": "spot order-limit",
+    place: "spot place",
+  },
   examples: {
-    markets: ["markets", "markets --json"],
-    ticker: ["ticker ETH/USD"],
-    book: ["book ETH/USD --depth 5", "book ETH/USD --follow"],
-    orders: ["orders --from 1"],
-    fills: ["fills ACCOUNT --count 50", "fills --seed-file alice.seed --prove"],
-    buy: ["buy 0.5 ETH/USD --from 1", "buy 0.5 ETH/USD --price 99.50 --seed-file alice.seed --dry-run"],
-    sell: ["sell 0.5 ETH/USD --price 101 --mode postOnly --from 1", "sell 50 ETH/USD --price 101 --visible 2 --from 1"],
-    cancel: ["cancel --from 1", "cancel 7 --seed-file alice.seed"],
-    deposit: ["deposit 500 USD --from 1"],
-    withdraw: ["withdraw 0.5 ETH --from 1"],
-    "order-limit": ["order-limit 50000 USD --from 1"],
-    place: ["place sell --seed-file alice.seed --market 1 --size 2000 --price 10500 --mode postOnly"],
-    market: ["market open ETH/USD --tick 0.01 --lot 0.001 --from 0", "market set ETH/USD cancel-only --seed-file venue.seed"],
-    "market open": ["market open ETH/USD --tick 0.01 --lot 0.001 --from 0"],
-    "market set": ["market set ETH/USD cancel-only --seed-file venue.seed", "market set ETH/USD open --batch-ms 500 --from 0"],
-    "market admit": ["market admit BTC --minimum 0.005 --from 0"],
+    spot: ["spot market list", "spot book ETH/USD", "spot buy 0.5 ETH/USD --from 1", "spot orders --from 1"],
+    "spot market list": ["spot market list", "spot market list --json"],
+    "spot ticker": ["spot ticker ETH/USD"],
+    "spot book": ["spot book ETH/USD --depth 5", "spot book ETH/USD --follow"],
+    "spot orders": ["spot orders --from 1"],
+    "spot fills": ["spot fills ACCOUNT --count 50", "spot fills --seed-file alice.seed --prove"],
+    "spot buy": ["spot buy 0.5 ETH/USD --from 1", "spot buy 0.5 ETH/USD --price 99.50 --seed-file alice.seed --dry-run"],
+    "spot sell": ["spot sell 0.5 ETH/USD --price 101 --mode postOnly --from 1", "spot sell 50 ETH/USD --price 101 --visible 2 --from 1"],
+    "spot cancel": ["spot cancel --from 1", "spot cancel 7 --seed-file alice.seed"],
+    "spot deposit": ["spot deposit 500 USD --from 1"],
+    "spot withdraw": ["spot withdraw 0.5 ETH --from 1"],
+    "spot order-limit": ["spot order-limit 50000 USD --from 1"],
+    "spot place": ["spot place sell --seed-file alice.seed --market 1 --size 2000 --price 10500 --mode postOnly"],
+    "spot market": [
+      "spot market open ETH/USD --tick 0.01 --lot 0.001 --from 0",
+      "spot market set ETH/USD cancel-only --seed-file venue.seed",
+    ],
+    "spot market open": ["spot market open ETH/USD --tick 0.01 --lot 0.001 --from 0"],
+    "spot market set": [
+      "spot market set ETH/USD cancel-only --seed-file venue.seed",
+      "spot market set ETH/USD open --batch-ms 500 --from 0",
+    ],
+    "spot market admit": ["spot market admit BTC --minimum 0.005 --from 0"],
   },
 };
 

@@ -12,7 +12,7 @@ export function leastOrderIn({ market, quote, tickValue, orderValueMin }: Listed
   return `In market ${market}, price · size · ${tickValue} must reach ${orderValueMin} grains of asset ${quote}; when you sell, the price counts up to the best one in the book.`;
 }
 
-export const NO_SUBACCOUNT = "You have no such subaccount. The first `sealstone deposit`, `buy` or `sell` opens it.";
+export const NO_SUBACCOUNT = "You have no such subaccount. The first `sealstone spot deposit`, `buy` or `sell` opens it.";
 
 /** What a code means, and what to do. Nodes of later releases may have others. */
 export function adviceOn(codeName: string): string {

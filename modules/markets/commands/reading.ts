@@ -1,4 +1,4 @@
-/** `sealstone markets`, `ticker`, `book`, `orders` and `fills` read the markets. */
+/** `sealstone spot market list`, `ticker`, `book`, `orders` and `fills` read the markets. */
 
 import process from "node:process";
 import type { Command } from "commander";
@@ -26,26 +26,29 @@ import * as raw from "./raw_text.ts";
 import { findSubaccount, found, servedBy } from "./sending.ts";
 import * as text from "./text.ts";
 
-export function addReading(program: Command): void {
-  withRaw(program.command("markets").description("list the markets with their best prices and terms")).action(async (options: Reading) => {
+export function addMarketList(market: Command): void {
+  withRaw(market.command("list").description("list the markets with their best prices and terms")).action(async (options: Reading) => {
     const list = answered(await rpcOf(options).markets(), options);
     const catalog = await catalogToShow(options);
     print(options, list, catalog === undefined ? raw.describeMarkets(list) : text.describeMarkets(catalog.markets.map(marketViewOf)));
   });
-  program
+}
+
+export function addReading(spot: Command): void {
+  spot
     .command("ticker")
     .description("show the last price, the best prices and the figures of the last 24 hours")
     .argument("[market]", "a symbol such as ETH/USD, or a number; default: all markets")
     .option("--json", "print a JSON list, in decimals")
     .addOption(nodeOption())
     .action(ticker);
-  withRaw(program.command("book").description("show a market's order book"))
+  withRaw(spot.command("book").description("show a market's order book"))
     .argument("<market>", "a symbol such as ETH/USD, or a number")
     .option("--depth <prices>", "price levels on each side; default: 10")
     .option("--follow", "print the book again whenever it changes, in decimals; with --json, one line each")
     .action(book);
-  withRaw(withSubaccount(program.command("orders").description("show your balances in the markets, and your open orders"))).action(orders);
-  withRaw(withSigner(program.command("fills").description("list the trades of an account, the newest first")))
+  withRaw(withSubaccount(spot.command("orders").description("show your balances in the markets, and your open orders"))).action(orders);
+  withRaw(withSigner(spot.command("fills").description("list the trades of an account, the newest first")))
     .argument("[account]", "64 hex digits, or on a testnet an index; default: yours")
     .option("--count <trades>", "how many; default: 20")
     .option("--prove", "check each trade against what the validators certified")

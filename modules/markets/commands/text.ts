@@ -11,7 +11,7 @@ import type { MarketState, Side } from "../../../types/markets/markets.ts";
 
 export const STATE_WORDS: Readonly<Record<MarketState, string>> = { open: "open", noTakers: "post-only", cancelsOnly: "cancel-only" };
 export const NO_MARKETS =
-  "No market is open. The venue opens one with: sealstone market open ETH/USD --tick 0.01 --lot 0.001 (on a testnet, with --from 0)";
+  "No market is open. The venue opens one with: sealstone spot market open ETH/USD --tick 0.01 --lot 0.001 (on a testnet, with --from 0)";
 const NONE = "-";
 
 const WHY_GONE: Readonly<Record<GoneReason, string>> = {

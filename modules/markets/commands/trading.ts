@@ -1,4 +1,4 @@
-/** `sealstone buy`, `sell`, `cancel`, `deposit`, `withdraw` and `place` trade for your account. Arguments are decimals. The options `--size`,
+/** `sealstone spot buy`, `sell`, `cancel`, `deposit`, `withdraw` and `place` trade for your account. Arguments are decimals. The options `--size`,
  *  `--price` of `place`, and `--grains` always count lots, ticks and grains, so that no spelling has two meanings. */
 
 import type { Command } from "commander";
@@ -77,9 +77,9 @@ const withOrderOptions = (command: Command): Command =>
     .option("--id <number>", "your id for the order; default: the time in ms")
     .option("--open", "do not seal the order: it is faster, but others can front-run it");
 
-export function addTrading(program: Command, ending: Ending): void {
+export function addTrading(spot: Command, ending: Ending): void {
   for (const side of ["buy", "sell"] as const) {
-    const command = program
+    const command = spot
       .command(side)
       .description(`${side} in a market, and deposit what the order needs`)
       .argument("<size>", "in the base asset, such as 0.5")
@@ -94,28 +94,28 @@ export function addTrading(program: Command, ending: Ending): void {
       .addOption(nodeOption())
       .action((size: string, market: string, options: TradeOptions) => trade({ side, size, market }, options));
   }
-  withSubaccount(program.command("cancel").description("cancel an order, or all"))
+  withSubaccount(spot.command("cancel").description("cancel an order, or all"))
     .argument("[id]", "the order's id; default: all orders")
     .option("--market <market>", "a symbol or a number; default: all markets")
     .addOption(nodeOption())
     .action((id: string | undefined, options: Trading & { readonly market?: string }) => cancel(id, options, ending));
   for (const direction of ["deposit", "withdraw"] as const) {
-    withSubaccount(program.command(direction).description(MOVES[direction]))
+    withSubaccount(spot.command(direction).description(MOVES[direction]))
       .argument("[amount]", "a decimal in whole units, such as 500")
       .argument("[asset]", "a symbol such as USD, or a number")
       .option("--asset <number>", "with --grains, in place of the arguments: the asset's number")
-      .option("--grains <amount>", "the amount in grains, whose size `sealstone markets --raw` shows")
+      .option("--grains <amount>", "the amount in grains, whose size `sealstone spot market list --raw` shows")
       .addOption(nodeOption())
       .action((amount: string | undefined, asset: string | undefined, options: MoveOptions) =>
         amount === undefined ? moveGrains(direction, options, ending) : move(direction, { amount, asset }, options),
       );
   }
-  withSubaccount(program.command("order-limit").description("limit the value of one order of your subaccount, against fat fingers"))
+  withSubaccount(spot.command("order-limit").description("limit the value of one order of your subaccount, against fat fingers"))
     .argument("<amount>", "such as 50000; 0 removes the limit")
     .argument("<asset>", "a quote asset, such as USD")
     .addOption(nodeOption())
     .action(limitOrders);
-  const place = program
+  const place = spot
     .command("place")
     .description("place an order in ticks and lots; buy and sell take decimals")
     .argument("<side>", "buy or sell")
@@ -129,7 +129,7 @@ async function trade(
   { side, ...words }: { readonly side: Side; readonly size: string; readonly market: string },
   options: TradeOptions,
 ): Promise<void> {
-  if (/[a-z]/i.test(words.size)) throw usageFailure(`the size comes first, as in: sealstone ${side} 0.5 ETH/USD`);
+  if (/[a-z]/i.test(words.size)) throw usageFailure(`the size comes first, as in: sealstone spot ${side} 0.5 ETH/USD`);
   const { price, slippage } = options;
   const mode = options.mode === undefined ? undefined : modeOf(options);
   const id = options.id === undefined ? undefined : numberOf(options.id, "--id");
@@ -191,7 +191,7 @@ async function limitOrders(amount: string, asset: string, options: Trading): Pro
 }
 
 const howToMove = (direction: Direction): string =>
-  `give an amount and an asset, as in "sealstone ${direction} 500 USD", or else both --asset and --grains`;
+  `give an amount and an asset, as in "sealstone spot ${direction} 500 USD", or else both --asset and --grains`;
 
 async function moveGrains(direction: Direction, options: MoveOptions, ending: Ending): Promise<void> {
   if (options.asset === undefined || options.grains === undefined) throw usageFailure(howToMove(direction));
@@ -210,7 +210,7 @@ async function moveGrains(direction: Direction, options: MoveOptions, ending: En
 async function placeInLots(sideText: string, options: PlaceOptions, ending: Ending): Promise<void> {
   const side = choiceOf(sideText, { name: "the side", allowed: ["buy", "sell"], fallback: "buy" });
   if (options.market.includes("/"))
-    throw usageFailure(`place takes a market's number, lots and ticks; for symbols and decimals write: sealstone ${side} 0.5 ETH/USD`);
+    throw usageFailure(`place takes a market's number, lots and ticks; for symbols and decimals write: sealstone spot ${side} 0.5 ETH/USD`);
   const order = {
     subaccount: subaccountOf(options),
     market: integerOf(options.market, { name: "--market", min: 1, max: ALL_MARKETS - 1, fallback: 0 }),

@@ -1,4 +1,4 @@
-/** `sealstone market open`, `set` and `admit`: what the venue does (X13). */
+/** `sealstone spot market open`, `set` and `admit`: what the venue does (X13). */
 
 import type { Command } from "commander";
 import { type MarketsClient, type MarketView, markets, type Receipt } from "../../../client/index.ts";
@@ -28,8 +28,7 @@ interface OpenOptions extends AuctionOptions {
 export const BATCH = ["--batch-ms <ms>", "trade in one auction every so many ms; 1 is every block"] as const;
 const STATES = Object.values(STATE_WORDS);
 
-export function addVenue(program: Command): void {
-  const market = program.command("market").description("for the venue: open a market, or set its state");
+export function addVenue(market: Command): void {
   const add = (name: string, about: string): Command => withSigner(market.command(name).description(about)).addOption(nodeOption());
   withAuctions(add("open", "open a market, and admit its assets if they are new to the markets"))
     .argument("<symbol>", "BASE/QUOTE, such as ETH/USD; an asset without a symbol is named by its number")

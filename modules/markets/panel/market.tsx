@@ -35,7 +35,7 @@ export function Page({ feed, node, route: { name } }: PageProps) {
   if (spot.length > 0) return <Nothing answer={null} what="such market" />;
   return (
     <p role="status" class="panel">
-      No market is open yet. The venue opens one with <code>npx sealstone market open</code>.
+      No market is open yet. The venue opens one with <code>npx sealstone spot market open</code>.
       {feed.site.testnet !== undefined && (
         <>
           {" "}

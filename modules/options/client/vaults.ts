@@ -63,7 +63,7 @@ export async function vaults(context: OptionsContext): Promise<readonly VaultVie
 async function read(context: OptionsContext, vault: number, owner = context.client.account ?? NOBODY) {
   const input = { vault: wholeNumberOf(vault, "vault", 2 ** 32), owner: idOf(owner, "owner") };
   const stored = orThrow(await context.options.vault(input), READ).value;
-  if (stored === undefined) throw inputError(`There is no vault ${vault}. See \`sealstone vault list\`.`);
+  if (stored === undefined) throw inputError(`There is no vault ${vault}. See \`sealstone options vault list\`.`);
   return { stored, asset: await context.lookUp((catalog) => findTradedAsset(catalog, stored.asset)) };
 }
 

@@ -9,8 +9,7 @@ import { addVault } from "./vault.ts";
 export const commands: ModuleCommands = {
   add(program) {
     const options = program.command("options").description("trade dated futures and options, and see their Greeks");
-    for (const add of [addReads, addOrders, addVenue]) add(options);
-    addVault(program);
+    for (const add of [addReads, addOrders, addVenue, addVault]) add(options);
   },
   planDefaults: () => DEFAULT_OPTIONS_PARAMETERS,
   planForm: {
@@ -18,6 +17,7 @@ export const commands: ModuleCommands = {
       for (const [name, seconds] of Object.entries(values)) requireRange(seconds, { name, min: 1, max: PARAMETER_SECONDS_MAX });
     },
   },
+  earlierNames: { vault: "options vault" },
   examples: {
     options: ["options chain BTC", "options buy 0.5 BTC-25DEC26-60000-C --from 1", "options portfolio --from 1"],
     "options expiries": ["options expiries"],
@@ -33,12 +33,12 @@ export const commands: ModuleCommands = {
       "options list BTC 25DEC26 50000 --kinds puts --auction 10s --from 0",
     ],
     "options settle": ["options settle BTC 25DEC26 --from 0"],
-    vault: ["vault list", "vault join 1 500 --from 1"],
-    "vault list": ["vault list"],
-    "vault show": ["vault show 1 --from 1"],
-    "vault join": ["vault join 1 500 --from 1"],
-    "vault leave": ["vault leave 1 --from 1"],
-    "vault open": ["vault open BTC 100000 --tenor-days 7 --from 2"],
-    "vault sell": ["vault sell 1 BTC-25DEC26-50000-P --from 2"],
+    "options vault": ["options vault list", "options vault join 1 500 --from 1"],
+    "options vault list": ["options vault list"],
+    "options vault show": ["options vault show 1 --from 1"],
+    "options vault join": ["options vault join 1 500 --from 1"],
+    "options vault leave": ["options vault leave 1 --from 1"],
+    "options vault open": ["options vault open BTC 100000 --tenor-days 7 --from 2"],
+    "options vault sell": ["options vault sell 1 BTC-25DEC26-50000-P --from 2"],
   },
 };

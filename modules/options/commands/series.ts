@@ -45,7 +45,7 @@ export function addReads(parent: Command): void {
       const { client, owner } = await ownerToRead(account, options);
       const portfolio = await orFail(client.portfolio({ owner, subaccount }));
       if (portfolio === undefined)
-        throw usageFailure(`subaccount ${subaccount} holds no margin; deposit with: sealstone margin deposit 2000`);
+        throw usageFailure(`subaccount ${subaccount} holds no margin; deposit with: sealstone perp deposit 2000`);
       print(options, portfolio, describePortfolio(portfolio));
     });
 }

@@ -1,4 +1,4 @@
-/** `sealstone vault`: vaults that sell covered puts (X67). */
+/** `sealstone options vault`: vaults that sell covered puts (X67). */
 
 import type { Command } from "commander";
 import { orFail, sent } from "../../../node/cli/client.ts";
@@ -15,8 +15,8 @@ const VAULT = ["<vault>", "its number"] as const;
 
 const vaultIn = (text: string): number => integerOf(text, { name: "the vault", min: 1, max: 2 ** 32 - 1, fallback: 0 });
 
-export function addVault(program: Command): void {
-  const parent = program.command("vault").description("join or manage a vault that sells covered puts");
+export function addVault(options: Command): void {
+  const parent = options.command("vault").description("join or manage a vault that sells covered puts");
   parent
     .command("list")
     .description("list the vaults")

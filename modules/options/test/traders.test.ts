@@ -1,5 +1,5 @@
 /** Options from outside, on a real validator: the reporter, the SDK, the commands and the dashboard. Two reporters use the SDK, and
- *  the third, without which no surface is valid, is `sealstone reporter` with a mock of a venue. */
+ *  the third, without which no surface is valid, is `sealstone feed report` with a mock of a venue. */
 
 import { once } from "node:events";
 import { writeFileSync } from "node:fs";

@@ -13,14 +13,14 @@ type Options = TrustChoice &
   JsonChoice &
   Readonly<Partial<Record<"decimals" | "jumpLimit", string>>> & { readonly reporters: string };
 
-export function addFeedSet(program: Command): void {
-  withTrustOptions(program.command("feed").description("for the venue: open a price feed, or change one").command("set"))
-    .description("open a feed, or set its reporters or jump limit, or announce that")
+export function addFeedSet(parent: Command): void {
+  withTrustOptions(parent.command("set"))
+    .description("for the venue: open a feed, or set its reporters or jump limit, or announce that")
     .argument("<feed>", "a symbol such as BTC/USD")
     .option("--decimals <digits>", `of its prices, from 0 to ${FEED_DECIMALS_MAX}; a new feed needs it`)
     .requiredOption("--reporters <accounts>", `all ${REPORTERS_MIN} to ${REPORTERS_MAX} accounts, with commas between them`)
     .option("--jump-limit <percent>", "a larger move waits two seconds for confirmation; default: the present one, or 5%")
-    .option("--seed-file <file>", "a key of the venue, as `sealstone keys` makes it; default: SEALSTONE_SEED")
+    .option("--seed-file <file>", "a key of the venue, as `sealstone account create` makes it; default: SEALSTONE_SEED")
     .addOption(fromOption())
     .action(setFeed);
 }

@@ -1,4 +1,4 @@
-/** `sealstone feeds`: the indices, and the reporters of one feed. */
+/** `sealstone feed list`: the indices, and the reporters of one feed. */
 
 import type { Command } from "commander";
 import { clientOf, orFail, type TrustChoice, withTrustOptions } from "../../../node/cli/client.ts";
@@ -8,8 +8,8 @@ import { type FeedView, type IndexView, oracles } from "../client/index.ts";
 
 type Options = TrustChoice & JsonChoice & { readonly prove?: true };
 
-export function addFeeds(program: Command): void {
-  withTrustOptions(program.command("feeds"))
+export function addFeeds(parent: Command): void {
+  withTrustOptions(parent.command("list"))
     .description("list the price feeds with their indices, or show the reporters of one")
     .argument("[feed]", "a symbol such as BTC/USD")
     .option("--prove", "verify the feed's index against the validators' signatures")
@@ -20,7 +20,7 @@ async function show(symbol: string | undefined, options: Options): Promise<void>
   const client = clientOf(options).use(oracles).oracles;
   const print = (value: unknown, text: string): void => printResult(value, { json: options.json, text, pipe: "text" });
   if (symbol === undefined) {
-    if (options.prove === true) throw usageFailure("--prove needs a feed, as in: sealstone feeds BTC/USD --prove");
+    if (options.prove === true) throw usageFailure("--prove needs a feed, as in: sealstone feed list BTC/USD --prove");
     const feeds = await client.list();
     return print({ feeds }, feeds.length === 0 ? "The chain has no feeds. The venue opens one with: sealstone feed set" : tableOf(feeds));
   }

@@ -1,4 +1,4 @@
-/** `sealstone reporter`: reads prices from the sources of a configuration file, and reports them every second (X89). */
+/** `sealstone feed report`: reads prices from the sources of a configuration file, and reports them every second (X89). */
 
 import process from "node:process";
 import { type Command, Option } from "commander";
@@ -40,15 +40,15 @@ The file:
   For your own HTTP, WebSocket and CSV sources, see "Price sources" in the manual:
   ${manualPath("venue/price-sources.md")}.`;
 
-export function addReporter(program: Command, ending: Ending): void {
-  withTrustOptions(program.command("reporter"))
+export function addReporter(parent: Command, ending: Ending): void {
+  withTrustOptions(parent.command("report"))
     .description("report prices from exchanges and other sources every second, until SIGINT or SIGTERM")
     .argument("<file>", "the sources and feeds as JSON")
     .option("--other-node <url>", "a further node to fail over to; may be repeated", (url, before: readonly string[] = []) => [
       ...before,
       url,
     ])
-    .option("--seed-file <file>", "the reporter's account, as `sealstone keys` makes it; default: SEALSTONE_SEED")
+    .option("--seed-file <file>", "the reporter's account, as `sealstone account create` makes it; default: SEALSTONE_SEED")
     .addOption(fromOption())
     .addOption(new Option("--check", "show each source's price and age once; needs no key and sends nothing").conflicts("dryRun"))
     .option("--dry-run", "print the prices of all sources every second, and send nothing")

@@ -86,7 +86,7 @@ feeds:
     });
     const files = feeds.length === 0 ? {} : at(["prices"], () => reporterFilesOf(given.prices, given.sourcesMin));
     const programs = reporters.map(
-      ({ name }): VenueProgram => ({ account: name, files, argumentsIn: (folder) => ["reporter", `${folder}/${SOURCES_FILE}`] }),
+      ({ name }): VenueProgram => ({ account: name, files, argumentsIn: (folder) => ["feed", "report", `${folder}/${SOURCES_FILE}`] }),
     );
     const details: FeedsDetails = { feeds, reporters };
     const { parameters } = plannedModuleOf(oracles, { feeds: list, reporters: limits.encodeReporters(reporters.map(({ id }) => id)) });

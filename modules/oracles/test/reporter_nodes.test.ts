@@ -1,4 +1,4 @@
-/** `sealstone reporter` against a real validator, which it reaches through proxies that fail. */
+/** `sealstone feed report` against a real validator, which it reaches through proxies that fail. */
 
 import { once } from "node:events";
 import { readFileSync, writeFileSync } from "node:fs";

@@ -25,7 +25,7 @@ export const commands: ModuleCommands = {
   },
   planDefaults: ({ amountOf }) => ({ deposit: amountOf(0), byteDeposit: amountOf(-4), cellDeposit: amountOf(-2), isOpen: false }),
   add(program) {
-    const parent = program.command("program").description("write, deploy and call WebAssembly programs").helpGroup(HELP_GROUPS.accounts);
+    const parent = program.command("program").description("write, deploy and call WebAssembly programs").helpGroup(HELP_GROUPS.application);
     addAuthorCommands(parent);
     withTerms(parent.command("deploy"))
       .description("upload code unless the chain has it, create a program, and run its init; the deposits stay locked")
@@ -71,7 +71,7 @@ export const commands: ModuleCommands = {
 
 const withSigner = (command: Command): Command =>
   withTrustOptions(command)
-    .option("--seed-file <file>", "your key, as `sealstone keys` makes it; default: SEALSTONE_SEED")
+    .option("--seed-file <file>", "your key, as `sealstone account create` makes it; default: SEALSTONE_SEED")
     .addOption(fromOption());
 
 const withInput = (command: Command): Command =>

@@ -14,19 +14,25 @@ export const commands: ModuleCommands = {
   },
   planDefaults: ({ feePerOperation }) => ({ rentPerDay: Math.max(1, feePerOperation), dayMs: 86_400_000 }),
   add(program) {
-    addRenew(program);
-    addRevive(program);
-    const cold = program.command("cold").description("show, save and evict dormant accounts").helpGroup(HELP_GROUPS.accounts);
+    const rent = program.command("rent").description("pay an account's rent, and manage cold storage").helpGroup(HELP_GROUPS.venue);
+    addRenew(rent);
+    addRevive(rent);
+    const cold = rent.command("cold").description("show, save and evict dormant accounts");
     addShow(cold);
     addExport(cold);
     addKeep(cold);
   },
+  earlierNames: { renew: "rent renew", revive: "rent revive", cold: "rent cold" },
   examples: {
-    renew: ["renew --from 0", "renew ACCOUNT --asset USD --seed-file me.seed"],
-    revive: ["revive --seed-file me.seed", "revive ACCOUNT --from 0", "revive --file proofs.json --seed-file me.seed"],
-    cold: ["cold show", "cold export ACCOUNT --out proofs.json", "cold keep --from 0 --once"],
-    "cold show": ["cold show", "cold show ACCOUNT"],
-    "cold export": ["cold export --seed-file me.seed --out proofs.json"],
-    "cold keep": ["cold keep --dry-run", "cold keep --seed-file keeper.seed --hot 1000000 --memory keeper.json"],
+    "rent renew": ["rent renew --from 0", "rent renew ACCOUNT --asset USD --seed-file me.seed"],
+    "rent revive": [
+      "rent revive --seed-file me.seed",
+      "rent revive ACCOUNT --from 0",
+      "rent revive --file proofs.json --seed-file me.seed",
+    ],
+    "rent cold": ["rent cold show", "rent cold export ACCOUNT --out proofs.json", "rent cold keep --from 0 --once"],
+    "rent cold show": ["rent cold show", "rent cold show ACCOUNT"],
+    "rent cold export": ["rent cold export --seed-file me.seed --out proofs.json"],
+    "rent cold keep": ["rent cold keep --dry-run", "rent cold keep --seed-file keeper.seed --hot 1000000 --memory keeper.json"],
   },
 };

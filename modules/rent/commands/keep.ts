@@ -1,4 +1,4 @@
-/** `sealstone cold keep`: evicts lapsed accounts, those least likely to return first (CS7). */
+/** `sealstone rent cold keep`: evicts lapsed accounts, those least likely to return first (CS7). */
 
 import process from "node:process";
 import { setTimeout } from "node:timers/promises";

@@ -1,4 +1,4 @@
-/** The commands of an account's owner: `renew`, `revive`, `cold show` and `cold export`. They show only proven leaves (CS13).
+/** The commands of an account's owner: `rent renew`, `revive`, `cold show` and `cold export`. They show only proven leaves (CS13).
  *  `pay` needs none of them, because the SDK revives before it pays (CS14). */
 
 import process from "node:process";
@@ -8,7 +8,6 @@ import type { ColdAmount } from "../../../client/rent/revival.ts";
 import { clientOf, orFail, sent, type TrustChoice, withTrustOptions } from "../../../node/cli/client.ts";
 import { fromOption, readSigner, resolveAccount, type SignerChoice } from "../../../node/cli/testnet_account.ts";
 import { usageFailure } from "../../../node/command/failure.ts";
-import { HELP_GROUPS } from "../../../node/command/help_groups.ts";
 import { formatTable, type JsonChoice, printResult } from "../../../node/command/result.ts";
 import type { AccountId } from "../../../types/ids.ts";
 import { proofsText, readProofs, writeProofs } from "./files.ts";
@@ -19,11 +18,11 @@ const ACCOUNT = "64 hex digits, or on a testnet the index of a funded account";
 
 export const withSigner = (command: Command): Command =>
   withTrustOptions(command)
-    .option("--seed-file <file>", "a file of `sealstone keys`, or a key file with SEALSTONE_PASSPHRASE; default: SEALSTONE_SEED")
+    .option("--seed-file <file>", "a file of `sealstone account create`, or a key file with SEALSTONE_PASSPHRASE; default: SEALSTONE_SEED")
     .addOption(fromOption());
 
-export function addRenew(program: Command): void {
-  withSigner(program.command("renew").helpGroup(HELP_GROUPS.accounts))
+export function addRenew(parent: Command): void {
+  withSigner(parent.command("renew"))
     .description("pay an account's rent up to 180 days from today")
     .argument("[account]", `${ACCOUNT}; default: your own`)
     .option("--asset <asset>", "a symbol such as USD, or an asset's number; default: the chain's fee asset")
@@ -37,12 +36,12 @@ export function addRenew(program: Command): void {
     });
 }
 
-export function addRevive(program: Command): void {
-  withSigner(program.command("revive").helpGroup(HELP_GROUPS.accounts))
+export function addRevive(parent: Command): void {
+  withSigner(parent.command("revive"))
     .description("bring an account's money back from cold storage; your own revival is paid from it")
     .argument("[account]", `${ACCOUNT}; default: your own`)
     .option("--asset <asset>", "a symbol such as USD, or an asset's number; default: all assets")
-    .option("--file <file>", "in place of the account: proofs that `sealstone cold export` has saved")
+    .option("--file <file>", "in place of the account: proofs that `sealstone rent cold export` has saved")
     .action(async (given: string | undefined, options: Options) => {
       if (given !== undefined && options.file !== undefined) throw usageFailure("name an account or --file, not both");
       const client = clientOf(options, await readSigner(options));

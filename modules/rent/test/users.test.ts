@@ -136,7 +136,7 @@ t.test("CS1, CS7: the commands renew, keep and show", async (t) => {
 
 t.test("CS14: a payment to a cold account says what to do, and both ways work", async (t) => {
   const pay = (to, ...more) => run("pay", "1", "--from", "0", "--to", to, ...more);
-  t.match(await pay("2"), { code: 1, stderr: /payeeNotFound.*sealstone revive ACCOUNT.*--open/s });
+  t.match(await pay("2"), { code: 1, stderr: /payeeNotFound.*sealstone rent revive ACCOUNT.*--open/s });
   t.match(await run("revive", "2", "--from", "0", "--asset", "USD"), { code: 0, json: { revived: { length: 1 } } });
   t.match([await pay("2"), await pay("3", "--open")], [{ code: 0 }, { code: 0 }]);
 });

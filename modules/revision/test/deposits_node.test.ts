@@ -12,7 +12,7 @@ t.test("RW2, RW4: a user sees a deposit before paying it, and gets it back", asy
   const before = await payer.deposits();
   t.has(before, { prices: { pendings: { units: 1_000n, rows: 0, rowsMax: 2 ** 25 } }, locked: { units: 0n, rows: 0 } });
   const online = (...words) => runSealstone(...words, "--node", node.rpcUrl);
-  t.match((await online("module", "shop", "offer", "--help")).stdout, /a new row locks a deposit until it is removed: .* in shop\./);
+  t.match((await online("module", "shop", "offer", "--help")).stdout, /a new row locks a deposit until it is removed: .*\sin\sshop\./s);
   const pending = pend({ to: payee.account, asset: FEE_ASSET, amount: 5n, timeToLiveMs: 0 });
   t.has(await payer.deposits({ operations: [pending, pending] }), {
     recordDeposit: 1_000n,

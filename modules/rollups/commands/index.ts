@@ -16,7 +16,7 @@ export const commands: ModuleCommands = {
     const group = program
       .command("rollup")
       .description("run a program off the chain, under its protection")
-      .helpGroup(HELP_GROUPS.accounts);
+      .helpGroup(HELP_GROUPS.experimental);
     addUserCommands(group);
     addOperatorCommands(group);
   },

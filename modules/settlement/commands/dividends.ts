@@ -1,4 +1,4 @@
-/** `sealstone dividend` and `dividends` (X53). */
+/** `sealstone settlement dividend pay` and `dividends` (X53). */
 
 import type { Command } from "commander";
 import { clientOf, orFail, sent, type TrustChoice, withTrustOptions } from "../../../node/cli/client.ts";
@@ -9,8 +9,8 @@ import { formatTable, type JsonChoice, printResult } from "../../../node/command
 import { settlement } from "../client/index.ts";
 import { signingClientOf, timeText } from "./sending.ts";
 
-export function addDividends(program: Command): void {
-  withSigner(program.command("dividend"))
+export function addDividends(parent: Command): void {
+  withSigner(parent.command("pay"))
     .description("for an issuer: pay a dividend to whoever holds an asset at a record time")
     .argument("<asset>", "a symbol or a number")
     .requiredOption("--amount <amount>", 'for all holders together, such as "50000 USD"')
@@ -23,7 +23,7 @@ export function addDividends(program: Command): void {
         printReceipt(receipt, `the holders of ${asset} at ${timeText(recordMs)} share ${amount}`, options, { recordMs, asset, amount });
       },
     );
-  withTrustOptions(program.command("dividends"))
+  withTrustOptions(parent.command("list"))
     .description("list the dividends that are not paid out yet")
     .action((options: TrustChoice & JsonChoice) => orFail(list(options)));
 }

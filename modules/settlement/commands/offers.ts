@@ -1,4 +1,4 @@
-/** `sealstone offer`, `offers`, `accept`, `decline` and `collect`: delivery versus payment (X51). */
+/** `sealstone settlement offer create`, `offers`, `accept`, `decline` and `collect`: delivery versus payment (X51). */
 
 import type { Command } from "commander";
 import { clientOf, orFail, sent, type TrustChoice, withTrustOptions } from "../../../node/cli/client.ts";
@@ -14,20 +14,20 @@ import { signingClientOf, timeText } from "./sending.ts";
 const numberOf = (text: string | undefined, name: string): number =>
   integerOf(text, { name, min: 1, max: Number.MAX_SAFE_INTEGER, fallback: 1 });
 
-export function addOffers(program: Command): void {
-  withSigner(program.command("offer"))
+export function addOffers(parent: Command): void {
+  withSigner(parent.command("create"))
     .description("lock one leg of a trade until its counterparty pays the other")
     .requiredOption("--give <amount>", 'what you deliver, such as "100 ACME"')
     .requiredOption("--want <amount>", 'what you get for it, such as "2500 USD"')
     .requiredOption("--to <account>", "the counterparty: an id, or the number of a testnet's account")
     .option("--valid <time>", `for how long you are bound, up to ${OFFER_DAYS_MAX}d`, "10m")
     .action(offer);
-  withTrustOptions(program.command("offers"))
+  withTrustOptions(parent.command("list"))
     .description("list the open offers from and to an account")
     .argument("<account>", "an id, or the number of a testnet's account")
     .option("--first <offer>", "begin at this number")
     .action((account: string, options: Parameters<typeof list>[1]) => orFail(list(account, options)));
-  withSigner(program.command("accept"))
+  withSigner(parent.command("accept"))
     .description("accept an offer: both legs move, or none")
     .argument("<offer>", "its number")
     .requiredOption("--receive <amount>", 'what you expect to get, such as "100 ACME"')
@@ -41,14 +41,17 @@ export function addOffers(program: Command): void {
         pay: options.pay,
       });
     });
-  withSigner(program.command("decline"))
+  withSigner(parent.command("decline"))
     .description("end an offer that was made to you, or one that has lapsed")
     .argument("<offer>", "its number")
     .action(async (text: string, options: SendOptions) => {
       const number = numberOf(text, "the offer");
       printReceipt(await sent((await signingClientOf(options)).decline(number)), `ended offer ${number}`, options, { offer: number });
     });
-  withSigner(program.command("collect"))
+}
+
+export function addCollect(parent: Command): void {
+  withSigner(parent.command("collect"))
     .description("take proceeds and dividends that wait because you had no account in their asset")
     .argument("<asset>", "a symbol or a number")
     .action(async (asset: string, options: SendOptions) => {
@@ -63,7 +66,7 @@ async function offer(options: SendOptions & Readonly<Record<"give" | "want" | "t
   );
   const to = await resolveAccount(options.to, { name: "--to", node });
   const { receipt, offer: number } = await sent((await signingClientOf(options)).offer({ give, want, to, validMs }));
-  const name = number === undefined ? "an offer (see: sealstone offers)" : `offer ${number}`;
+  const name = number === undefined ? "an offer (see: sealstone settlement offer list)" : `offer ${number}`;
   printReceipt(receipt, `${name} gives ${give} for ${want}`, options, { offer: number ?? null, give, want });
 }
 

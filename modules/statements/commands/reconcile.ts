@@ -1,4 +1,4 @@
-/** `sealstone reconcile` (BR14 to BR17). It loads the agent only when it runs, so that other commands start no slower. */
+/** `sealstone statement reconcile` (BR14 to BR17). It loads the agent only when it runs, so that other commands start no slower. */
 
 import process from "node:process";
 import type { Command } from "commander";
@@ -33,8 +33,8 @@ const EXITS: Readonly<Record<Report["status"], number>> = {
   breaks: 3,
 };
 
-export function addReconcile(program: Command, ending: Ending): void {
-  const command = program
+export function addReconcile(parent: Command, ending: Ending): void {
+  const command = parent
     .command("reconcile")
     .description("compare the proven movements of an account with an outside book; exits with 3 for breaks")
     .option("--account <id>", "the watched account: 64 hex digits; on a testnet also an index")

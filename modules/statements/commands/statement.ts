@@ -18,13 +18,12 @@ const PURPOSES = {
   unwatch: ["end that and get the deposit back; earlier movements can then no longer be proven", "is no longer watched"],
 } as const;
 
-export function addStatement(program: Command): void {
-  const statement = program.command("statement").description("have an account watched, and show its proven movements");
+export function addStatement(statement: Command): void {
   for (const name of ["watch", "unwatch"] as const)
     withTrustOptions(statement.command(name))
       .description(PURPOSES[name][0])
       .option(...ASSET_OPTION)
-      .option("--seed-file <file>", "your key, as `sealstone keys` makes it; default: SEALSTONE_SEED")
+      .option("--seed-file <file>", "your key, as `sealstone account create` makes it; default: SEALSTONE_SEED")
       .addOption(fromOption())
       .action(async (options: Options & SignerChoice) => {
         const client = clientOf(options, await readSigner(options)).use(statements);

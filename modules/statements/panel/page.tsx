@@ -38,8 +38,8 @@ export function Page({ node }: PageProps) {
       <section class="panel">
         <h1>Watched accounts</h1>
         <p>
-          The chain records each of their movements. This is one node's report; <code>sealstone reconcile</code> proves them and compares
-          them with your books.{shown === undefined && " None is watched yet."}
+          The chain records each of their movements. This is one node's report; <code>sealstone statement reconcile</code> proves them and
+          compares them with your books.{shown === undefined && " None is watched yet."}
         </p>
         <Table
           heads={["Account", "Posted balance", "Movements", "Watched since"]}

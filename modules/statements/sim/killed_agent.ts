@@ -1,4 +1,4 @@
-/** BR24 on real processes: every class of break is planted and must be found. Then `sealstone reconcile --repair` is killed during its
+/** BR24 on real processes: every class of break is planted and must be found. Then `sealstone statement reconcile --repair` is killed during its
  *  repairs, again and again, and each missing payment must be made once. */
 
 import { spawn } from "node:child_process";

@@ -52,12 +52,15 @@ export const commands: ModuleCommands = {
 };
 
 function add(program: Command): void {
-  const asset = program.command("asset").description("list the assets, create one, or give one a symbol").helpGroup(HELP_GROUPS.accounts);
+  const asset = program
+    .command("asset")
+    .description("list the assets, create one, or give one a symbol")
+    .helpGroup(HELP_GROUPS.application);
   const signed = (name: string, about: string): Command =>
     asset
       .command(name)
       .description(about)
-      .option("--seed-file <file>", "your account, as `sealstone keys` makes it; default: SEALSTONE_SEED")
+      .option("--seed-file <file>", "your account, as `sealstone account create` makes it; default: SEALSTONE_SEED")
       .addOption(fromOption())
       .addOption(nodeOption());
   asset.command("list").description("list the assets with their symbols, decimals and issuers").addOption(nodeOption()).action(list);

@@ -9,7 +9,10 @@ import { addWallet } from "./wallet.ts";
 export const commands: ModuleCommands = {
   planDefaults: ({ amountOf }) => ({ accountFee: amountOf(0), proofEveryMs: 10_000, exitMs: 600_000 }),
   add(program) {
-    const parent = program.command("private").description("pay with hidden amounts, in a validity rollup").helpGroup(HELP_GROUPS.accounts);
+    const parent = program
+      .command("private")
+      .description("pay with hidden amounts, in a validity rollup")
+      .helpGroup(HELP_GROUPS.experimental);
     for (const add of [addWallet, addRollups, addOperate]) add(parent);
   },
   examples: {

@@ -27,7 +27,7 @@ export const commands: ModuleCommands = {
   planForm: {
     fields: { keys: { example: ["ACCOUNT1", "ACCOUNT2", "ACCOUNT3"], isReadable: Array.isArray, schemaOf: () => account.array() } },
     examples: { threshold: 2 },
-    note: `From then on, every operation of the venue waits for a delay: ${VENUE_DELAY_MS_DEFAULT / 3_600_000} hours, unless you change venue.delayMs. "market open" is then refused; a listing is made with "venue announce market", and takes that long.`,
+    note: `From then on, every operation of the venue waits for a delay: ${VENUE_DELAY_MS_DEFAULT / 3_600_000} hours, unless you change venue.delayMs. "spot market open" is then refused; a listing is made with "venue announce market", and takes that long.`,
   },
   add,
   planParameters(json) {
@@ -39,11 +39,11 @@ export const commands: ModuleCommands = {
     venue: ["venue show", "venue approve 7 --seed-file key2.seed"],
     "venue show": ["venue show", "venue show 7"],
     "venue announce": ["venue announce market ETH/USD --tick 0.01 --lot 0.001 --seed-file key1.seed"],
-    "announce market": ["venue announce market ETH/USD --tick 0.01 --lot 0.001 --seed-file key1.seed"],
-    "announce asset": ["venue announce asset ETH --minimum 0.005 --seed-file key1.seed"],
-    "announce state": ["venue announce state ETH/USD open --seed-file key1.seed"],
-    "announce signers": ["venue announce signers KEY1 KEY2 KEY3 --threshold 2 --guardian ACCOUNT --seed-file key1.seed"],
-    "announce operation": ["venue announce operation margin settleContract market=3 --seed-file key1.seed"],
+    "venue announce market": ["venue announce market ETH/USD --tick 0.01 --lot 0.001 --seed-file key1.seed"],
+    "venue announce asset": ["venue announce asset ETH --minimum 0.005 --seed-file key1.seed"],
+    "venue announce state": ["venue announce state ETH/USD open --seed-file key1.seed"],
+    "venue announce signers": ["venue announce signers KEY1 KEY2 KEY3 --threshold 2 --guardian ACCOUNT --seed-file key1.seed"],
+    "venue announce operation": ["venue announce operation margin settleContract market=3 --seed-file key1.seed"],
     "venue approve": ["venue approve 7 8 --seed-file key2.seed"],
     "venue strike": ["venue strike 7 --seed-file guardian.seed", "venue strike all --seed-file guardian.seed"],
     "venue halt": ["venue halt ETH/USD --seed-file guardian.seed"],
@@ -55,7 +55,8 @@ function add(program: Command): void {
   const parent = program
     .command("venue")
     .description("for a venue with several keys: show, announce and approve its operations, or act as its guardian")
-    .helpGroup(HELP_GROUPS.trading);
+    .summary("announce and approve the operations of a venue with several keys")
+    .helpGroup(HELP_GROUPS.venue);
   withTrustOptions(parent.command("show", { isDefault: true }))
     .description("show the keys, all announcements and the last results, or one announcement with a proof")
     .argument("[number]", "of an announcement")
@@ -137,7 +138,7 @@ function addAnnounce(parent: Command): void {
 const signed = (parent: Command, name: string, about: string): Command =>
   withTrustOptions(parent.command(name))
     .description(about)
-    .option("--seed-file <file>", "your account, as `sealstone keys` makes it; default: SEALSTONE_SEED")
+    .option("--seed-file <file>", "your account, as `sealstone account create` makes it; default: SEALSTONE_SEED")
     .addOption(fromOption());
 
 const signerOf = async (options: Options): Promise<VenueClient> => clientOf(options, await readSigner(options)).use(venue).venue;

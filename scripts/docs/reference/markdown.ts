@@ -30,6 +30,28 @@ export function table(head: readonly string[], rows: readonly (readonly string[]
   return [lineOf(used(head)), `|${"---|".repeat(used(head).length)}`, ...rows.map((row) => lineOf(used(row)))].join("\n");
 }
 
+export type Row = readonly string[];
+
+/** The rows that a page prints once, sorted: for each first cell its most frequent row, if that occurs `countMin` times or more. */
+export function sharedRowsOf(rows: readonly Row[], countMin: number): Row[] {
+  const frequent = [...Map.groupBy(rows, (row) => row.join("|")).values()].filter((same) => same.length >= countMin);
+  // The later entry of a map wins.
+  const byName = new Map(frequent.sort((a, b) => a.length - b.length).map(([row = []]) => [row[0] ?? "", row]));
+  return [...byName].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, row]) => row);
+}
+
+/** A table of the rows that are not shared, and a line that names the others and links to the section that explains them. */
+export function tableWithShared(
+  head: Row,
+  rows: readonly Row[],
+  shared: { readonly link: string; readonly rows: readonly Row[] },
+): string[] {
+  const isShared = (row: Row): boolean => shared.rows.some((each) => each.join("|") === row.join("|"));
+  const names = rows.filter(isShared).map(([name = ""]) => name.replace(/ <[^`]*/, ""));
+  const own = rows.filter((row) => !isShared(row));
+  return [table(head, own), names.length === 0 ? "" : prose(`${shared.link}: ${names.join(", ")}.`)];
+}
+
 export const code = (text: string): string => `\`${text}\``;
 
 export const fenced = (text: string): string => `\`\`\`text\n${text}\n\`\`\``;

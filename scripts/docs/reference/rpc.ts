@@ -6,7 +6,7 @@ import { faucetRoute } from "../../../types/rpc/faucet.ts";
 import type { Route } from "../../../types/rpc/route.ts";
 import { openApiRoute } from "../../../types/rpc/status.ts";
 import { fieldsOf, type JsonSchemaNode, literalOf, typeOf } from "./json_schema.ts";
-import { code, pageOf, prose, requireDescriptions, sentence, table } from "./markdown.ts";
+import { code, pageOf, prose, type Row, requireDescriptions, sentence, sharedRowsOf, table, tableWithShared } from "./markdown.ts";
 import { declaredRoutes } from "./node_surface.ts";
 
 type Content = Readonly<Record<string, { readonly schema: JsonSchemaNode }>>;
@@ -39,6 +39,11 @@ const SECTIONS: readonly (readonly [title: string, pattern: RegExp])[] = [
   ["Node", /./],
 ];
 
+const PARAMETER_HEAD = ["Parameter", "Type", "Default", "Description"];
+
+/** A parameter is explained once if so many routes describe it in the same words. */
+const SHARED_COUNT_MIN = 4;
+
 export async function rpcPage(): Promise<string> {
   const routes: readonly Route[] = [...(await declaredRoutes()), openApiRoute, faucetRoute];
   const { paths, components } = describeRoutes(routes, "");
@@ -50,29 +55,40 @@ export async function rpcPage(): Promise<string> {
       ...(operationOf(route).parameters ?? []).map(({ name, description }) => [`${name} of ${route.path}`, description] as const),
     ]),
   );
+  const shared = sharedRowsOf(routes.map(operationOf).flatMap(parameterRowsOf), SHARED_COUNT_MIN);
   const groups = Map.groupBy(routes, ({ path }) => SECTIONS.find(([, pattern]) => pattern.test(path))?.[0]);
   const sections = SECTIONS.flatMap(([title]) => [
     `## ${title}`,
-    ...(groups.get(title) ?? []).flatMap((route) => routeSection(route, operationOf(route))),
+    ...(groups.get(title) ?? []).flatMap((route) => routeSection(route, operationOf(route), shared)),
   ]);
   // The stream is text to OpenAPI, so the document lacks the events of the chain.
   const schemas: Readonly<Record<string, unknown>> = { ...components.schemas, ChainEvent: chainEvent.jsonSchema };
   const types = Object.keys(schemas)
     .sort()
     .flatMap((name) => [`### ${name}`, ...typeSection(name, schemas[name] as JsonSchemaNode)]);
-  return pageOf("RPC", "the route declarations in types/", [prose(INTRODUCTION), ...sections, "## Types", ...types]);
+  return pageOf("RPC", "the route declarations in types/", [
+    prose(INTRODUCTION),
+    "## Shared parameters",
+    table(PARAMETER_HEAD, shared),
+    ...sections,
+    "## Types",
+    ...types,
+  ]);
 }
 
-function routeSection(route: Route, { parameters = [], requestBody, responses }: Operation): string[] {
-  const { method, path, summary, errors = {} } = route;
-  const status = route.status ?? 200;
-  const { [status]: success, default: _, ...others } = responses;
-  const parameterRows = parameters.map(({ name, description = "", required, schema }) => [
+const parameterRowsOf = ({ parameters = [] }: Operation): Row[] =>
+  parameters.map(({ name, description = "", required, schema }) => [
     code(required ? name : `${name}?`),
     typeOf(schema),
     schema.default === undefined ? "" : literalOf(schema.default),
     sentence(description),
   ]);
+
+function routeSection(route: Route, operation: Operation, shared: readonly Row[]): string[] {
+  const { requestBody, responses } = operation;
+  const { method, path, summary, errors = {} } = route;
+  const status = route.status ?? 200;
+  const { [status]: success, default: _, ...others } = responses;
   const failures = [
     ...Object.entries(others).map(([other, { description }]) => [`HTTP ${other}`, sentence(description)]),
     ...Object.entries(errors).map(([name, when]) => [code(name), sentence(when)]),
@@ -80,7 +96,7 @@ function routeSection(route: Route, { parameters = [], requestBody, responses }:
   return [
     `### ${method} ${path}`,
     prose(sentence(summary)),
-    table(["Parameter", "Type", "Default", "Description"], parameterRows),
+    ...tableWithShared(PARAMETER_HEAD, parameterRowsOf(operation), { link: "[Shared parameters](#shared-parameters)", rows: shared }),
     ...contentSection("Request", requestBody?.content),
     ...contentSection(`Response ${status}`, success?.content),
     table(["Other outcome", "When"], failures),

@@ -41,3 +41,12 @@ t.test("helpOf: usage, options with what they say, examples", async (t) => {
   t.match(text, /Examples:\n {2}npm run x -- --load 5\n\nExit codes: 0\.$/);
   t.notMatch(text, /--json/, "what has no words is not shown");
 });
+
+t.test("helpOf: a usage line, an example and a note that are too wide continue on the next line", async (t) => {
+  const words = "word ".repeat(25).trim();
+  const help = helpOf(TABLE, { usage: words, about: "", examples: [`run ${"--flag value ".repeat(9)}--last`], notes: `  name  ${words}` });
+  t.ok(help.split("\n").every((line) => line.length <= 100));
+  t.match(help, /^Usage: word.*\n {7}word/);
+  t.match(help, /value \\\n {4}--flag value/);
+  t.match(help, /\n {2}name {2}word.*\n {8}word/);
+});

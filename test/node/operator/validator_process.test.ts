@@ -23,7 +23,7 @@ t.test("validator: help and mistakes on the command line, exit codes 0 and 1 wit
   const usages = [
     /^Usage: sealstone validator --config FILE/,
     /^Usage: sealstone genesis --out FILE/,
-    /^Usage: sealstone keygen --out FILE/,
+    /^Usage: sealstone validator keygen --out FILE/,
   ];
   t.match(
     asked,

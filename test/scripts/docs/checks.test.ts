@@ -6,7 +6,7 @@ import { dirname, join } from "node:path";
 import t, { type Test } from "tap";
 import { MODULES } from "../../../modules/index.ts";
 import { actionOf, checkTestsOf, manualPages, parsePage } from "../../../scripts/docs/blocks.ts";
-import { checkCommandLines } from "../../../scripts/docs/command_lines.ts";
+import { checkCommandLines, checkEarlierNames } from "../../../scripts/docs/command_lines.ts";
 import { findMissingLine } from "../../../scripts/docs/expected_output.ts";
 import { checkMaturity } from "../../../scripts/docs/maturity.ts";
 import { checkSidebar } from "../../../scripts/docs/site/sidebar.ts";
@@ -73,6 +73,15 @@ t.test("checkTestsOf: the named test, or a file that it imports, must read the p
   const root = folderWith(t, { "a.test.ts": 'import { x } from "./x.ts";', "x.ts": 'blocksOf("docs/a.md");', "b.test.ts": "// a.md" });
   const check = (test: string) => checkTestsOf(pageOf(block("sh", "ls", `tested-by: ${test}`)), root).length;
   t.same([check("a.test.ts"), check("b.test.ts"), check("missing.test.ts")], [0, 1, 1]);
+});
+
+t.test("checkEarlierNames: finds hidden names in blocks and prose, except in the upgrade guide", async (t) => {
+  const helpTexts = [{ words: ["perp", "stop"], group: "", text: "" }];
+  const check = (text: string, path = "a.md") => checkEarlierNames({ path, text }, { buy: "spot buy", margin: "perp" }, helpTexts);
+  t.same(check("Run\n`sealstone\nbuy 1`."), ['a.md:3 "buy" is an earlier name: write "spot buy"']);
+  t.same(check("`margin stop 5`"), ['a.md:1 "margin stop" is an earlier name: write "perp stop"']);
+  t.same(check("`sealstone spot buy`, `buy`, `margin`, `margin call`, sealstone buyer"), []);
+  t.same(check("npx sealstone buy", "docs/operate/releases.md"), []);
 });
 
 t.test("checkCommandLines: finds unknown commands and flags, also in blocks that are skipped", async (t) => {

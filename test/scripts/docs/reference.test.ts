@@ -29,6 +29,16 @@ t.test("commandsPage: options become a table, and one without a description is a
   t.throws(() => pageFor("  --to <id>   the payee\n  --bare"), /options of sealstone pay have no description in the code: --bare/);
 });
 
+t.test("commandsPage: an option that four commands share is explained once, and another meaning stays with its command", async (t) => {
+  const abouts = [...Array.from({ length: 3 }, () => "a node's address"), "a node's\n                address", "both chains' nodes"];
+  const page = commandsPage(
+    abouts.map((about, at) => ({ words: [`c${at}`], group: "Trade:", text: `Options:\n  --node <url>  ${about}` })),
+  );
+  t.equal(page.match(/A node's address/g)?.length, 1);
+  t.equal(page.match(/\(#shared-options\): `--node`\./g)?.length, 4);
+  t.match(page, /### sealstone c4\n.*Both chains' nodes\. \|\n$/s);
+});
+
 t.test("findStale: names pages that are missing or differ", async (t) => {
   const root = mkdtempSync(join(tmpdir(), "sealstone-docs-"));
   t.teardown(() => rmSync(root, { recursive: true, force: true }));

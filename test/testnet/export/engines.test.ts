@@ -96,7 +96,8 @@ t.test("TN13: reporters go to the validators in turn, and each one's secrets are
 });
 
 t.test("all engines: a reporter finds its files where they are mounted, and asks its validator", async (t) => {
-  const argumentsIn = (folder: string, url: string) => `reporter ${folder}/sources.json --seed-file ${folder}/account.seed --node ${url}`;
+  const argumentsIn = (folder: string, url: string) =>
+    `feed report ${folder}/sources.json --seed-file ${folder}/account.seed --node ${url}`;
   const unit = fileOf(systemdFiles, "b/sealstone-reporter-2.service", { reporters });
   t.match(unit, `sealstone.ts ${argumentsIn("/run/credentials/sealstone-reporter-2.service", "http://127.0.0.1:8080")}\n`);
   for (const file of ["sources.json", "account.seed"]) t.match(unit, `\nLoadCredential=${file}:/etc/sealstone/reporter-2/${file}\n`);

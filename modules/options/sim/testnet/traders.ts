@@ -32,7 +32,7 @@ const SPREAD = { premium: 0.02, underlying: 0.0003 } as const;
 
 const carryUntil = (expiryMs: number): number => 1 + CARRY * yearsUntil(expiryMs, Date.now());
 
-/** In place of `sealstone reporter` (X106). They report every expiry, also those that a user lists. The liars double the volatilities. */
+/** In place of `sealstone feed report` (X106). They report every expiry, also those that a user lists. The liars double the volatilities. */
 export async function runReporters(
   senders: Senders,
   reader: Trader,

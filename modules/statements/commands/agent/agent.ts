@@ -1,4 +1,4 @@
-/** BR14 The agent: reads both books, compares them, repairs if it may, and reports. `sealstone reconcile` and the SDK's `reconcile` run it. */
+/** BR14 The agent: reads both books, compares them, repairs if it may, and reports. `sealstone statement reconcile` and the SDK's `reconcile` run it. */
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Asset, asInput } from "../../../../client/modules/assets.ts";
@@ -32,7 +32,7 @@ export interface RepairOptions {
   readonly onRepair?: ((repair: Pick<JournalRow, "reference" | "to" | "amount" | "nonce">) => void) | undefined;
 }
 
-/** What is compared. The other options are the flags of `sealstone reconcile` that describe the outside book. */
+/** What is compared. The other options are the flags of `sealstone statement reconcile` that describe the outside book. */
 export interface ReconcileOptions extends BookFlags {
   /** The watched account. A bridge needs none. */
   readonly account?: string | undefined;
