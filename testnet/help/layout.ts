@@ -1,14 +1,13 @@
 /** Lays out the testnet's help, which puts commands before options. */
 
-import { type OptionTable, wrapText } from "../../node/command/options.ts";
+import { HELP_COLUMNS_MAX, type OptionTable, wrapText } from "../../node/command/options.ts";
 
 export type Row = readonly [term: string, about: string];
 
-const COLUMNS = 100;
 /** A longer term stands on a line of its own. */
 const TERM_COLUMNS_MAX = 24;
 
-export const paragraph = (text: string): string => wrapText(text, COLUMNS);
+export const paragraph = (text: string): string => wrapText(text, HELP_COLUMNS_MAX);
 
 /** A heading, and below it terms with their descriptions. */
 export function section(heading: string, rows: readonly Row[]): string {
@@ -16,7 +15,7 @@ export function section(heading: string, rows: readonly Row[]): string {
   const newLine = `\n${" ".repeat(indent)}`;
   const lines = rows.map(([term, about]) => {
     const start = term.length > TERM_COLUMNS_MAX ? `  ${term}${newLine}` : `  ${term}`.padEnd(indent);
-    return start + wrapText(about, COLUMNS - indent).replaceAll("\n", newLine);
+    return start + wrapText(about, HELP_COLUMNS_MAX - indent).replaceAll("\n", newLine);
   });
   return [heading, ...lines].join("\n");
 }

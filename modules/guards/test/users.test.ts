@@ -50,7 +50,7 @@ t.test("X68, X69: a bot of --runaway is paused, and an owner and its second key 
       (failure) => (failure.reason === "subaccountPaused" ? failure : undefined),
     ),
   );
-  t.match(libraryErrorOf({ PermissionDenied: RangeError }, error), { name: "RangeError", message: /paused[\s\S]*sealstone resume/ });
+  t.match(libraryErrorOf({ PermissionDenied: RangeError }, error), { name: "RangeError", message: /paused[\s\S]*sealstone guard resume/ });
   t.match(
     await sealstone("guard --from 1"),
     /subaccount 1: paused until \S+ for a loss of [\d.]+ USD against a limit of 1 USD\n.*limit: 90000/,

@@ -128,7 +128,7 @@ t.test("CS1, CS7: the commands renew, keep and show", async (t) => {
   const shown = (await run("cold", "show", "2")).json;
   t.same([shown.lease, shown.cold.some(({ symbol }) => symbol === "USD")], [null, true]);
   t.ok((await run("cancel", "--from", "7")).json?.height > 0, "a cold owner's cancel is executed");
-  t.match(await run("renew", "2", "--from", "0"), { code: 1, stderr: /accountNotOpen.*sealstone revive/ });
+  t.match(await run("renew", "2", "--from", "0"), { code: 1, stderr: /accountNotOpen.*sealstone rent revive/ });
   const { today } = await keeper.rent.status();
   const renewed = await run("renew", "--from", "0", "--asset", "ETH");
   t.ok(renewed.json.lapseDay >= today + 180, renewed.stdout + renewed.stderr);
