@@ -1,6 +1,6 @@
 /** Parses YAML that people write, with limits on its depth and aliases, and finds the line of a value. */
 
-import { CST, isMap, isNode, isScalar, isSeq, Lexer, LineCounter, Parser, parseDocument } from "yaml";
+import { CST, type Document, isAlias, isMap, isNode, isScalar, isSeq, Lexer, LineCounter, Parser, parseDocument, visit } from "yaml";
 import { messageOf } from "../command/failure.ts";
 import { DEPTH_MAX } from "./json_text.ts";
 
@@ -34,6 +34,8 @@ export function readYaml(given: string, schema: "core" | "failsafe"): YamlText {
     });
     return { ok: false, mistakes: [...leftoversOf(text), ...mistakes] };
   }
+  const ofAliases = aliasMistakesOf(document, lines);
+  if (ofAliases.length > 0) return { ok: false, mistakes: ofAliases };
   function lineOf(path: readonly PropertyKey[]): number | undefined {
     const offset = offsetOf(document.contents, path);
     return offset === undefined ? undefined : lines.linePos(offset).line;
@@ -43,6 +45,26 @@ export function readYaml(given: string, schema: "core" | "failsafe"): YamlText {
   } catch (error) {
     return { ok: false, mistakes: [{ message: `not YAML that can be read: ${messageOf(error)}` }] };
   }
+}
+
+/** The library takes an alias as a second key of the same name, and turns one inside its own anchor into an endless value. */
+function aliasMistakesOf(document: Document, lines: LineCounter): readonly YamlMistake[] {
+  const mistakes: YamlMistake[] = [];
+  const anchors = new Map<string, unknown>();
+  const keysByMap = new Map<unknown, Set<unknown>>();
+  visit(document, {
+    Node(role, node, ancestors) {
+      const report = (message: string) => mistakes.push({ line: lines.linePos(node.range?.[0] ?? 0).line, message });
+      if (node.anchor !== undefined) anchors.set(node.anchor, node);
+      const meant = isAlias(node) ? anchors.get(node.source) : node;
+      if (isAlias(node) && ancestors.some((each) => each === meant)) report(`the alias *${node.source} stands inside its own anchor`);
+      if (role !== "key" || !isScalar(meant)) return;
+      const keys = keysByMap.get(ancestors.at(-2)) ?? new Set();
+      if (keys.has(meant.value)) report("not YAML: Map keys must be unique");
+      keysByMap.set(ancestors.at(-2), keys.add(meant.value));
+    },
+  });
+  return mistakes;
 }
 
 function offsetOf(parent: unknown, [step, ...rest]: readonly PropertyKey[]): number | undefined {

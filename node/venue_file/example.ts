@@ -26,8 +26,8 @@ name: ${/^[a-z][\w-]*$/.test(name) ? name : JSON.stringify(name)}
 validators: 4
 # hosts: [203.0.113.1, 203.0.113.2, 203.0.113.3, 203.0.113.4]
 
-# Transaction fees are paid in the first asset. The account "issuer" can create any amount of each,
-# so keep its key offline.
+# Transaction fees are paid in the first asset, and the defaults take it to be worth about a dollar.
+# The account "issuer" can create any amount of each, so keep its key offline.
 assets:
   USD: { decimals: 6 }
   ETH: { decimals: 18 }

@@ -73,7 +73,7 @@ const schema = field
       .list(field.money, { min: 0, max: GENESIS_ASSETS_MAX })
       .prefault([])
       .describe(
-        "The least value of an order in each asset that prices are quoted in, all worth about the same. 10 for the fee asset by default.",
+        "The least value of an order in each asset that prices are quoted in, all worth about the same. By default 10 of the fee asset, which a list must name too.",
       ),
     priceBand: field
       .percent(1, RATE_PPM_MAX)
@@ -172,5 +172,9 @@ function minimumsOf(given: readonly Readonly<Record<"decimal" | "symbol", string
     if (given.findIndex((other) => other.symbol === symbol) < index) refuse(["minimumOrders", index], `${symbol} is listed twice`);
     minimums.set(at(["minimumOrders", index], () => scope.asset(symbol)).symbol, decimal);
   }
+  // The default would make 10 of the fee asset, which may be bitcoin, count as much as the others' minimums for good.
+  const { symbol } = scope.feeAsset;
+  if (given.length > 0 && !given.some((each) => each.symbol === symbol))
+    refuse(["minimumOrders"], `fees are paid in ${symbol}, so list its least order too, or name another asset as "chain.feeAsset"`);
   return minimums;
 }

@@ -9,12 +9,14 @@ import { Document, parse, Scalar, visit } from "yaml";
 import { MODULES } from "../../../modules/index.ts";
 import { section as perpetuals } from "../../../modules/margin/commands/venue_section.ts";
 import { section as spot } from "../../../modules/markets/commands/venue_section.ts";
+import { readReporterConfig } from "../../../modules/oracles/node/reporter/config.ts";
 import { section as keys } from "../../../modules/venue/commands/venue_section.ts";
 import { exampleVenue } from "../../../node/venue_file/example.ts";
 import { venueGenesisOf } from "../../../node/venue_file/genesis.ts";
 import { venueJsonSchema } from "../../../node/venue_file/json_schema.ts";
 import { readVenue } from "../../../node/venue_file/read.ts";
 import { detailsOf } from "../../../node/venue_file/venue.ts";
+import { createFolder } from "../../applications/folder.ts";
 import { idOf, OPTIONS, venueOf } from "./support.ts";
 
 const EXAMPLE = await exampleVenue("my-venue", MODULES);
@@ -112,7 +114,7 @@ t.test("VF4: a module brings those that it needs, and its parameters take names 
 
 t.test("a cap in another asset counts in that asset's units, and a chain's numbers of assets are kept", async (t) => {
   const text = `assets: { USD: {}, BTC: { decimals: 8 } }
-spot: { minimumOrders: [0.0001 BTC] }
+spot: { minimumOrders: [10 USD, 0.0001 BTC] }
 feeds: { prices: { ETH/BTC: { decimals: 5 } } }
 perpetuals: { contracts: { ETH/BTC: { openInterestCap: 50 BTC } } }`;
   const venue = await venueOf(text, { assetNumbers: new Map([["USD", 7]]) });
@@ -121,12 +123,34 @@ perpetuals: { contracts: { ETH/BTC: { openInterestCap: 50 BTC } } }`;
   ]);
 });
 
+t.test("the reporter takes the file of a venue's own WebSocket, whose messages stay as they are written", async (t) => {
+  const venue = await venueOf(`feeds:
+  sourcesMin: 1
+  prices:
+    BTC/USD:
+      sources:
+        desk:
+          webSocket: ws://127.0.0.1:\${PORT}/quotes
+          headers: { X-Key: "\${KEY}" }
+          subscribe: ['{"op":"subscribe","id":1}']
+          heartbeat: "[type=heartbeat]"
+          ping: ping
+          path: "[s=BTC].last"`);
+  const { text } = venue.modules.flatMap((module) => module.programs ?? [])[0].files["sources.json"];
+  t.hasStrict(JSON.parse(text).sources.desk, { subscribe: ['{"op":"subscribe","id":1}'], heartbeat: "[type=heartbeat]", ping: "ping" });
+  const { sources } = await readReporterConfig(createFolder(t).write("sources.json", text), { PORT: "1", KEY: "key" });
+  t.strictSame([...sources.keys()], ["desk"]);
+});
+
 t.test("VF2: a mistake has its line, its key and a remedy", async (t) => {
   const perp = (terms) => `feeds: { prices: { BTC/USD: } }\nperpetuals:\n  contracts:\n    BTC/USD: { ${terms} }`;
   const sources = (list) => `feeds:\n  prices:\n    BTC/USD:\n      sources: { ${list} }`;
+  const own = (keys) => sources(`okx: BTC/USD, htx: BTC/USD, own: { ${keys} }`);
   for (const [text, message] of [
     ["", 'must have keys such as "assets"'],
     ["name: a\nname: b", "line 2: not YAML: Map keys must be unique"],
+    ["assets:\n  &key USD: { decimals: 6 }\n  *key : { decimals: 8 }", "line 3: not YAML: Map keys must be unique"],
+    ["assets: &all\n  USD: *all", "line 2: the alias *all stands inside its own anchor"],
     ["name: a\nperpetual:", 'line 2, perpetual: unknown key (did you mean "perpetuals"?)'],
     ["assets: { __proto__: {} }", "line 1, assets.__proto__: unknown key"],
     ["assets: { usd: {} }", "assets.usd: must be 1 to 12 capital letters"],
@@ -146,6 +170,10 @@ t.test("VF2: a mistake has its line, its key and a remedy", async (t) => {
     ["spot: { fees: [{ taker: 0.05, maker: 0% }] }", "spot.fees[0].taker: must be a percentage"],
     ["spot: { fees: [{ taker: 0.01%, maker: -0.02% }] }", "the lowest taker fee must cover the highest rebate"],
     ["assets: { USD: , BTC: }\nspot: { markets: { USD/BTC: } }", 'add the least value of an order in BTC to "spot.minimumOrders"'],
+    [
+      "assets: { BTC: , USD: }\nspot: { minimumOrders: [10 USD] }",
+      "line 2, spot.minimumOrders: fees are paid in BTC, so list its least order too",
+    ],
     ["perpetuals: { contracts: { BTC/USD: } }", 'there is no feed BTC/USD; list it under "feeds.prices"'],
     [perp("tick: 1e3"), 'line 4, perpetuals.contracts.BTC/USD.tick: the value must be a decimal number such as "12.5", not "1e3"'],
     [perp("tick: 0.001"), "the feed has 2 decimals"],
@@ -156,6 +184,14 @@ t.test("VF2: a mistake has its line, its key and a remedy", async (t) => {
     [sources("krakn: BTC/USD, okx: BTC/USD, htx: BTC/USD"), 'there is no preset "krakn" (did you mean "kraken"?)'],
     [sources("kraken: ETH/USD, okx: BTC/USD, htx: BTC/USD"), "line 4, feeds.prices.BTC/USD.sources: ETH/USD is no price of BTC"],
     [sources("binance: BTC/USDT, okx: BTC/USDT, htx: BTC/USDT"), "add a feed USDT/USD, or sources among bitstamp, coinbase, kraken"],
+    [own("http: 'http://', path: a"), "sources.own.http: must be an address that begins with http:// or https://"],
+    [own("http: 'http://me:secret@127.0.0.1', path: a"), 'sources.own.http: put the user and password into an "Authorization" header'],
+    [own("http: 'http://127.0.0.1', path: 'a[['"), "sources.own.path: must be a path such as"],
+    [own("http: 'http://127.0.0.1', path: a, headers: { X-Key: schlüssel }"), "sources.own.headers.X-Key: has a character"],
+    [own("http: 'http://127.0.0.1', path: a, ping: a"), 'sources.own.ping: goes with "webSocket" only'],
+    [own("webSocket: 'http://127.0.0.1', path: a"), "sources.own.webSocket: must be an address that begins with ws:// or wss://"],
+    [own("webSocket: 'ws://127.0.0.1', path: a, heartbeat: 'a[['"), "sources.own.heartbeat: must be a path such as"],
+    [own("webSocket: 'ws://127.0.0.1', path: a, subscribe: [{ id: 1 }]"), "sources.own.subscribe[0]: must be a message in single quotes"],
     ["fees: { weights: { markets.plac: 2 } }", "no module of this venue has that operation"],
     ["modules: { lendin: }", 'did you mean "lending"?'],
     ["modules: { margin: }", 'described by the top-level key "perpetuals"'],
