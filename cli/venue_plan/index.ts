@@ -26,7 +26,7 @@ import { trialText } from "../upgrade_text.ts";
 import { compareBalances, compareChain } from "./core_changes.ts";
 import { type ComparingModule, compareModules, type ModuleChanges } from "./module_changes.ts";
 import { findNetworkFolder, type NetworkFolder, seedFileOf, validatorFoldersOf } from "./network_folder.ts";
-import { operationsOf } from "./operations.ts";
+import { operationsOf, unaskedOf } from "./operations.ts";
 import { outdatedFilesOf, replaceFile } from "./program_files.ts";
 import { reportText, type VenueReport } from "./report.ts";
 import { type GovernedChain, readChain, readVenueOf } from "./running_chain.ts";
@@ -94,11 +94,12 @@ export async function planVenue(options: VenuePlanOptions): Promise<void> {
     plan: plan.entries ?? null,
     planFile: plan.file ?? null,
     commands: [...signed, ...writing, ...(plan.commands ?? [])],
-    notes: plan.notes ?? [],
+    notes: [...(plan.notes ?? []), ...unaskedOf(all, chain.keys).map(unaskedText)],
   };
   printResult(report, { json: options.json, text: reportText(options.venue, report), pipe: "text" });
 }
 
+const unaskedText = (number: number): string => `Announcement ${number} waits, and the file does not ask for it. See: sealstone venue show`;
 const flagOf = (name: string, value: string | undefined): Words => (value === undefined ? [] : [name, value]);
 const nodeWordsOf = ({ node }: NodeChoice): Words => ["--node", nameOf(node)];
 const planWordsOf = (options: VenuePlanOptions): Words => [...flagOf("--application", options.application), ...nodeWordsOf(options)];

@@ -61,6 +61,12 @@ export function operationsOf(all: readonly Difference[], keys: VenueState | unde
   return { differences, commands: [...own, ...approving, ...announcing.values()] };
 }
 
+/** The waiting announcements that no difference asks for. They would change a chain that equals the file. */
+export function unaskedOf(all: readonly Difference[], keys: VenueState | undefined): readonly number[] {
+  const asked = new Set(all.flatMap(announcedBy).map(idOf));
+  return (keys?.announcements ?? []).filter((each) => !asked.has(idOf(each))).map(({ announcement }) => announcement);
+}
+
 /** Of several equal announcements, one that is approved. */
 function waitingAs(wanted: Announced, { announcements }: VenueState) {
   const equal = announcements.filter((each) => idOf(each) === idOf(wanted));

@@ -38,7 +38,7 @@ interface Reading {
 }
 
 /** Throws CommandFailure. */
-export async function readVenueOf(file: string, { modules, chain: { catalog }, folder }: Reading): Promise<Venue> {
+export async function readVenueOf(file: string, { modules, chain, folder }: Reading): Promise<Venue> {
   function accountOf(name: string, given: AccountId | undefined): AccountId {
     const founded = folder?.names.get(name);
     const id = folder?.isTestnet === true ? (founded ?? given) : (given ?? founded);
@@ -48,17 +48,25 @@ export async function readVenueOf(file: string, { modules, chain: { catalog }, f
       throw new InputError(`the id of ${name} is not known; name the network's directory with --network, or ${byId}`);
     throw new InputError(`${name} is a new account; make its key with "sealstone account create", and ${byId}`);
   }
-  const first = await readVenue(file, { modules, accountOf });
-  const named = catalog.assets.filter(({ isNamed }) => isNamed);
-  // On a chain without symbols, the file's order gives the numbers, as in a genesis.
-  if (named.length === 0) return first;
-  const assetNumbers = new Map(named.map(({ symbol, asset }) => [symbol, asset]));
+  const { assets } = await readVenue(file, { modules, accountOf });
+  return readVenue(file, { modules, accountOf, assetNumbers: assetNumbersOf(assets, chain) });
+}
+
+/** Anybody can register a number, so an asset without a symbol that is not in the genesis must have the file's issuer and decimals. */
+function assetNumbersOf(assets: Venue["assets"], { catalog, genesis }: RunningChain): ReadonlyMap<string, number> {
+  const numbers = new Map(catalog.assets.filter(({ isNamed }) => isNamed).map(({ symbol, asset }) => [symbol, asset]));
+  // On a chain without symbols, the file's order gives the numbers of the genesis.
+  if (numbers.size === 0)
+    for (const { symbol, asset } of assets) if (genesis.assets.some((each) => each.asset === asset)) numbers.set(symbol, asset);
   const taken = new Set(catalog.assets.map(({ asset }) => asset));
   let free = 0;
-  for (const { symbol } of first.assets.filter((each) => !assetNumbers.has(each.symbol))) {
-    do free++;
-    while (taken.has(free));
-    assetNumbers.set(symbol, free);
+  for (const { symbol, issuer, decimals } of assets.filter((each) => !numbers.has(each.symbol))) {
+    const used = [...numbers.values()];
+    const created = catalog.assets.find((each) => each.issuer === issuer && each.decimals === decimals && !used.includes(each.asset));
+    if (created === undefined)
+      do free++;
+      while (taken.has(free));
+    numbers.set(symbol, created?.asset ?? free);
   }
-  return readVenue(file, { modules, accountOf, assetNumbers });
+  return numbers;
 }

@@ -110,6 +110,9 @@ export function changedOf(prefix: string, pairs: Readonly<Record<string, readonl
   );
 }
 
+/** The guardian lowers a cap at once and without the file, which would then raise it again. */
+export const RAISED_CAP = "If the guardian has lowered the cap, find out why before you raise it.";
+
 interface ParameterChoice {
   /** By default those of the plan that activated the module. */
   readonly present?: Values | undefined;

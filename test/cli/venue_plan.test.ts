@@ -122,6 +122,32 @@ t.test("UP15: what a running chain cannot change is named, and gets no command",
   t.match(await compare(), { code: 1, stderr: /reporter-5 is a new account; make its key/ });
 });
 
+t.test("UP15: after a run that stopped between creating and naming an asset, only that asset is named", async (t) => {
+  const before = text;
+  const send = (name: string, ...words: string[]) =>
+    runSealstone(...words, "--json", "--seed-file", at("net", "accounts", `${name}.seed`), "--node", node.rpcUrl);
+  const wordsOf = ({ json }): string[] => json.commands.map((words: string[]) => words.slice(0, -4).join(" "));
+  t.match(await send("maker", "asset", "create", "--decimals", "3", "--number", "4"), { code: 0 });
+  edit([text, FIRST.replace("OLD: { decimals: 6 }", "OLD: { decimals: 6 }, GOLD: { decimals: 3 }, TIN: { decimals: 3 }")]);
+  const tin = ["asset create --decimals 3 --number 6", "asset name 6 TIN"];
+  t.strictSame(wordsOf(await compare()), ["asset create --decimals 3 --number 5", "asset name 5 GOLD", ...tin]);
+  t.match(await send("issuer", "asset", "create", "--decimals", "3", "--number", "5"), { code: 0 });
+  t.strictSame(wordsOf(await compare()), ["asset name 5 GOLD", ...tin]);
+  edit([text, before]);
+});
+
+t.test("UP15: a chain that equals the file names an announcement that would change it", async (t) => {
+  const before = text;
+  edit([text, FIRST.replace("initialMargin: 10%", "initialMargin: 10%, openInterestCap: 20000000")]);
+  const { json } = await compare();
+  t.match(json.differences, [{ key: "perpetuals.contracts.BTC/USD.openInterestCap", caution: /guardian/ }]);
+  t.match(await runSealstone(...json.commands[0], "--json"), { code: 0 });
+  t.strictSame((await compare()).json.notes, []);
+  edit([text, FIRST]);
+  t.match((await compare()).json, { isEqual: true, notes: [/^Announcement 1 waits, and the file does not ask for it/] });
+  edit([text, before]);
+});
+
 t.test("UP15: the printed commands make the chain equal to an edited file, and none runs twice", async (t) => {
   edit(
     ["OLD: { decimals: 6 }", "OLD: { decimals: 6 }, SOL: { decimals: 9 }, EUR: { decimals: 6 }"],

@@ -25,7 +25,9 @@ export const compare: changes.Compare = async (context) => {
     const before = describe(chain, found);
     if (before.feed !== feed)
       return changes.changedOf(after.key, { feed: [before.feed, feed] }, changes.fixed("collateral keeps its feed"));
-    return changes.changedOf(after.key, { haircut: [before.haircut, after.haircut], cap: [before.cap, after.cap] }, remedy);
+    const caution = terms.capUnits > found.capUnits ? changes.RAISED_CAP : undefined;
+    const pairs = { haircut: [before.haircut, after.haircut], cap: [before.cap, after.cap] } as const;
+    return changes.changedOf(after.key, pairs, remedy).map((each) => ({ ...each, caution }));
   });
   const removed = present
     .filter(({ market, capUnits }) => capUnits > 0 && !wanted.some((each) => each.market === market))

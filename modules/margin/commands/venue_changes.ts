@@ -115,9 +115,10 @@ function compareContract(
   );
   const words = ["perp", "contract", "set", `${own.market}`, ...flagsOf(wanted, market.quote)];
   const setting = changes.announcing(words, announcementOf(margin, "setTerms", { market: own.market, ...termsOf(wanted) }));
+  const caution = wanted.capUnits > own.capUnits ? changes.RAISED_CAP : undefined;
   return [
     ...changes.changedOf(key, sizes, changes.fixed("to replace the contract, take it out of the file, apply that, and then add it again")),
-    ...changes.changedOf(key, pairs, (feed?.jumpPpm ?? 0) > wanted.initialPpm ? JUMP_FIRST : setting),
+    ...changes.changedOf(key, pairs, (feed?.jumpPpm ?? 0) > wanted.initialPpm ? JUMP_FIRST : setting).map((each) => ({ ...each, caution })),
     ...reopeningOf(market, key),
   ];
 }

@@ -19,7 +19,9 @@ export const compare: changes.Compare = async (context) => {
       decimals: [`${present.decimals}`, `${wanted.decimals}`],
       issuer: [changes.accountText(venue, present.issuer), issuer],
     } as const;
-    const named = changes.changedOf(key, { symbol: [present.symbol, wanted.symbol] }, changes.BY_PLAN);
+    const remedy: changes.Remedy = registrar === undefined ? changes.BY_PLAN : { type: "commands", commands: [naming(wanted, registrar)] };
+    const caution = `Make sure that asset ${present.asset}, which exists without a symbol, is meant to be ${wanted.symbol}.`;
+    const named = changes.changedOf(key, { symbol: [present.symbol, wanted.symbol] }, remedy).map((each) => ({ ...each, caution }));
     return [...named, ...changes.changedOf(key, pairs, changes.fixed("an asset keeps its decimals and its issuer"))];
   });
   const others = chain.catalog.assets.filter(({ asset, isNamed }) => isNamed && !venue.assets.some((each) => each.asset === asset));
@@ -37,14 +39,14 @@ export const compare: changes.Compare = async (context) => {
   };
 };
 
-function creating({ asset, symbol, decimals, issuer }: VenueAsset, registrar: AccountId): changes.Remedy {
+const naming = ({ asset, symbol }: VenueAsset, signer: AccountId) => ({ words: ["asset", "name", `${asset}`, symbol], signer });
+
+function creating(wanted: VenueAsset, registrar: AccountId): changes.Remedy {
+  const { asset, symbol, decimals, issuer } = wanted;
   const terms = ["--decimals", `${decimals}`, "--number", `${asset}`];
   const commands =
     issuer === registrar
       ? [{ words: ["asset", "create", symbol, ...terms], signer: issuer }]
-      : [
-          { words: ["asset", "create", ...terms], signer: issuer },
-          { words: ["asset", "name", `${asset}`, symbol], signer: registrar },
-        ];
+      : [{ words: ["asset", "create", ...terms], signer: issuer }, naming(wanted, registrar)];
   return { type: "commands", commands };
 }
