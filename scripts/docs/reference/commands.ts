@@ -57,10 +57,12 @@ function convert(paragraph: string, command: string, shared: readonly Row[]): st
   if (rows === undefined) return lines.every((line) => line.startsWith(" ")) ? [label, fenced(outdented(body))] : [fenced(paragraph)];
   requireDescriptions(`options of ${command}`, rows);
   const cells = cellsOf(rows);
-  const column = COLUMNS[head] ?? (cells[0]?.[0]?.startsWith("`-") ? "Option" : "Command");
+  const column = COLUMNS[head] ?? columnOf(rows[0]?.[0] ?? "");
   const tables = tableWithShared([column, "Description"], cells, { link: "[Shared](#shared-options)", rows: shared });
   return [head in COLUMNS || head === "Commands:" ? "" : label, ...tables];
 }
+
+const columnOf = (term: string): string => (term.startsWith("-") ? "Option" : /^[a-z-]+=/.test(term) ? "Key" : "Command");
 
 /** Help wraps a description at different words in different commands, so its line breaks go before rows are compared. */
 const cellsOf = (rows: readonly (readonly [term: string, about: string])[]): Row[] =>
