@@ -1,6 +1,12 @@
 /** typescript-eslint for the one thing that Biome and the compiler do not see: promises without an owner, in the adapter folders. */
 
 import tseslint from "typescript-eslint";
+import project from "./tsconfig.json" with { type: "json" };
+
+/** The one-line files of released paths belong to no TypeScript project. */
+const RELEASED_PATHS = project.exclude
+  .filter((path) => /^(client\/(?!dashboard)|scripts\/entries\/)/.test(path))
+  .map((path) => (path.endsWith(".ts") ? path : `${path}/**`));
 
 /** @type {import("eslint").Linter.Config[]} */
 export default [
@@ -20,7 +26,7 @@ export default [
       "scripts/**/*.ts",
       "client/dashboard/**/*.tsx",
     ],
-    ignores: ["modules/*/test/**", "modules/*/state/**"],
+    ignores: ["modules/*/test/**", "modules/*/state/**", ...RELEASED_PATHS],
     languageOptions: { parser: tseslint.parser, parserOptions: { projectService: true, tsconfigRootDir: import.meta.dirname } },
     plugins: { "@typescript-eslint": tseslint.plugin },
     rules: { "@typescript-eslint/no-floating-promises": "error", "@typescript-eslint/no-misused-promises": "error" },

@@ -2,16 +2,8 @@
 
 import { type Command, Option } from "commander";
 import { type HttpAnswer, request } from "../../client/http.ts";
-import {
-  type Answer,
-  type ChainId,
-  type Checkpoint,
-  createLightClient,
-  createRpc,
-  type LightClient,
-  type Rpc,
-  type RpcFailure,
-} from "../../client/index.ts";
+import { type Answer, type ChainId, type Checkpoint, createRpc, type LightClient, type Rpc, type RpcFailure } from "../../client/index.ts";
+import { createLightClient } from "../../client/light_client.ts";
 import { httpUrlOf, withoutCredentials } from "../../client/node_address.ts";
 import { DEFAULT_URL } from "../../client/testnet.ts";
 import type { Schema } from "../../types/schema/index.ts";

@@ -1,4 +1,1 @@
-/** `sealstone/prover`: what the operator of a private rollup needs besides the SDK, for programs on Node and Deno. */
-
-export { type Prover, startProver } from "../../modules/validity/node/kimchi/prover.ts";
-export { type DirectoryStore, openOperatorStore } from "../../modules/validity/node/operator_host.ts";
+/** A released path. */ export * from "../../modules/validity/commands/entry.ts";

@@ -8,8 +8,8 @@ import { join } from "node:path";
 import process from "node:process";
 import { createClient, statements, testnetAccount } from "../../../client/index.ts";
 import { loadBlsSuite } from "../../../node/machine/bls_suite.ts";
-import { reconcile } from "../../../scripts/entries/reconcile.ts";
 import { startTestnet } from "../../../scripts/entries/testnet.ts";
+import { reconcile } from "../commands/entry.ts";
 import { batchesOf, coverageOf, csvOf, plantBreaks, tally } from "../sim/planted_breaks.ts";
 
 const counts = process.argv.length > 2 ? process.argv.slice(2).map(Number) : [10_000, 100_000];
