@@ -1,5 +1,7 @@
 /** The SDK as one module: `import { createClient } from "sealstone"`. */
 
+import "./codecs.ts";
+
 export { type BlobCode, type BlobContent, type BlobsClient, type BlobView, blobs, type StoredBlob } from "../modules/blobs/client/index.ts";
 export {
   createSamplingLightClient as createLightClient,

@@ -1,6 +1,8 @@
 /** FE17: follows a transaction, and signs it again with the same nonce and a higher offer when a node refuses or drops it as `feeTooLow`.
  *  At most one of its versions can run, and an earlier one still may, so all of them are followed. */
 
+import "./codecs.ts";
+
 import { refusalOf } from "../types/transactions/result_codes.ts";
 import { envelopeOf, type FollowOptions, type FollowResult, submitAndFollow } from "./follow.ts";
 import type { LinkOutcome, LinkSending } from "./links/outcome.ts";

@@ -1,6 +1,8 @@
 /** Signs and encodes an open transaction in place. It gives the bytes of `buildTransaction`, whose codecs encode the payload twice and
  *  cost a bot a fifth of a signature. The caller has checked the range of every field. */
 
+import "./codecs.ts";
+
 import { assert } from "../types/assert.ts";
 import { writeHex } from "../types/bytes.ts";
 import { setLong } from "../types/rpc/order_link.ts";
