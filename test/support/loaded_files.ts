@@ -4,9 +4,9 @@ import { readFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { PROJECT_ROOT } from "../../node/command/runtimes.ts";
 
-/** Static and dynamic imports. Imports of types are not loaded. Nor are the `sim` and `testnet` parts of the module list: only code
- *  in `simulator/` and `testnet/` calls them. */
-const IMPORT = /(?:^import (?!type )[^;]*?from |^export [^;]*?from |(?<!\b(?:sim|testnet): \(\) => )import\()"(\.[^"]+)"/gm;
+/** Static and dynamic imports. Imports of types are not loaded. Nor are the `sim`, `testnet` and `chaos` parts of the module list:
+ *  only code in `simulator/` and `testnet/` calls them. */
+const IMPORT = /(?:^import (?!type )[^;]*?from |^export [^;]*?from |(?<!\b(?:sim|testnet|chaos): \(\) => )import\()"(\.[^"]+)"/gm;
 
 const STATIC_IMPORT = /(?:^import (?!type )[^;]*?from |^export (?!type )[^;]*?from )"(\.[^"]+)"/gm;
 

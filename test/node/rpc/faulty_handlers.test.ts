@@ -44,7 +44,8 @@ async function start(t: Test, hooks = {}) {
   const world = ModuleWorld.with(state);
   const warnings: unknown[] = [];
   const log = { warn: (fields: unknown) => void warnings.push(fields) };
-  const host = createModuleHost(await loadNodeParts([]), () => ({ ledger: world.ledger, keepsHistory: false, log }));
+  const context = { ledger: world.ledger, keepsHistory: false, dataDirectory: t.testdirName, log };
+  const host = createModuleHost(await loadNodeParts([]), () => context);
   return { world, warnings, app: createRpcApp({ core: fakeCore(), modules: host.hosted, requestsMax: 9, onError: t.error }) };
 }
 
