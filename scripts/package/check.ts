@@ -90,8 +90,8 @@ async function runInstallingPages(given: { readonly packed: string; readonly nod
   if (failed > 0) throw new Error("a page of the manual fails with it");
 }
 
-/** Leaves out the settings that npm passes to its scripts, which would affect the npm that is started here. */
+/** Leaves out the settings that npm passes to its scripts, which would affect the npm that is started here, and optional peers. */
 function environment(folder: string): NodeJS.ProcessEnv {
   const own = Object.entries(process.env).filter(([name]) => !/^npm_(config_(prefix|local_prefix|global)|package_|lifecycle_)/i.test(name));
-  return { ...Object.fromEntries(own), INIT_CWD: folder, [PEERS_VARIABLE]: "" };
+  return { ...Object.fromEntries(own), INIT_CWD: folder, [PEERS_VARIABLE]: "", NODE_PATH: "" };
 }
