@@ -4,7 +4,7 @@ import { execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
-import { createRequire } from "node:module";
+import Module, { createRequire } from "node:module";
 import { homedir, tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import process from "node:process";
@@ -135,6 +135,8 @@ t.test("findPeer: takes another version only of a peer that is not exact, and in
     write(`other/node_modules/${name}/index.js`, "");
   }
   process.env.NODE_PATH = join(base, "other", "node_modules");
+  // The runtime remembers the NODE_PATH of its start, which in the gate has the pinned versions.
+  Module._initPaths();
   t.match(findPeer("pg"), /other.node_modules.pg.index\.js$/);
   t.equal(findPeerFolder("o1js")?.includes("other") ?? false, false);
   publish("pg", "8.23.1");
