@@ -163,9 +163,9 @@ t.test("CL33: the row orders: a side without links runs each HTTP step once, and
   const row = await compareRow(ORDERS_ROW, { sides: { ours: sideOf("ours", true), theirs: sideOf("theirs", false) }, pairs: 1, say });
   t.strictSame(
     row.figures.map(({ ratio }) => ratio?.median),
-    [1, 8, 8, 50, 8, 8, 8, 1, 1, 1],
+    [1, 8, 8, 50, 1, 8, 8, 8, 1, 1, 1],
   );
-  t.equal(stepsFor(ORDERS_ROW.args, { hasLinks: false }).length, 6);
+  t.equal(stepsFor(ORDERS_ROW.args, { hasLinks: false }).length, 7);
   t.match(describeComparison({ against: "old", seconds: 8, rows: [row] }), /links, 8 a turn: orders\/s +50 +1 +50 +to 192e7369: ≥ 50/);
 });
 

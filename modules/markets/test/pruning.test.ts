@@ -39,7 +39,7 @@ t.test("E33: forgetSome: candles of one second go with their blocks in every mar
   const events = MarketEvents.open({ file: `${t.testdir()}/markets.sqlite`, chainId: IDENTITY.chainId });
   t.teardown(() => events.close());
   const root = new Uint8Array(32);
-  const trades = [0, 7].map((market) => ({ market, open: 5, high: 5, low: 5, close: 5, size: 1, trades: 1 }));
+  const trades = [0, 7].map((market) => ({ market, open: 5, high: 5, low: 5, close: 5, size: 1, value: 5, trades: 1 }));
   const block = { events: new Uint8Array(0), eventsRoot: root, receiptsRoot: root, names: [], trades };
   const timesMs = [1_000, 1_500, 2_000, 3_000, 3_500, 4_000];
   events.write(timesMs.map((ms, index) => ({ ...block, height: Height.of(index + 1), timeMs: TimestampMs.of(ms) })));
