@@ -107,6 +107,8 @@ t.test("BR11, BR12: a pledge and its release go through either end's client", as
   await Promise.all([venues[0].bridges.route(bitcoin, QUICK), venue.bridges.route({ ...bitcoin, home: venues[0], symbol: "TBTC" }, QUICK)]);
   await venue.markets.open({ symbol: "TBTC/USD", tick: "1", lot: "0.001", ...QUICK });
   await venue.lending.setCollateral({ market: "TBTC/USD", feed: "BTC/USD", haircut: "20%", cap: "500000", ...QUICK });
+  // A new listing has no price until the next pass over the indexes, and takes no collateral before.
+  await until(async () => (await venue.lending.collateral()).every(({ isLive }) => isLive));
   await t.rejects(bridge.pledge({ amount: "0.0005 BTC" }), { type: "notSent", reason: "badInput" });
   t.match(await bridge.pledge({ amount: "0.5 BTC" }), { result: "delivered" });
   t.match(await bridge.release({ amount: "0.2 BTC" }), { result: "delivered" });

@@ -7,7 +7,7 @@ export const WAIT_MS_MAX = 90_000;
 const LOOK_MS = 100;
 
 /** Throws CommandFailure "liveness" on a timeout. */
-export async function until(what: string, isSo: () => Promise<boolean>): Promise<void> {
-  for (const untilMs = performance.now() + WAIT_MS_MAX; !(await isSo()); await sleep(LOOK_MS))
-    if (performance.now() > untilMs) throw new CommandFailure("liveness", `not within ${WAIT_MS_MAX / 1_000} s: ${what}`);
+export async function until(what: string, isSo: () => Promise<boolean>, waitMsMax = WAIT_MS_MAX): Promise<void> {
+  for (const untilMs = performance.now() + waitMsMax; !(await isSo()); await sleep(LOOK_MS))
+    if (performance.now() > untilMs) throw new CommandFailure("liveness", `not within ${waitMsMax / 1_000} s: ${what}`);
 }

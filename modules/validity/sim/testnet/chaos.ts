@@ -7,6 +7,8 @@ import { until } from "../../../../testnet/chaos/process_scenarios/until.ts";
 import { type RollupRecord, validity } from "../../api.ts";
 
 const [OWNERS, RESTARTED] = [4, 3];
+/** Each owner compiles the exit circuit and proves, which takes minutes on a busy machine. */
+const EXITS_MS_MAX = 270_000;
 
 const operatorGone: ProcessScenario = {
   name: "operator_gone",
@@ -31,6 +33,7 @@ const operatorGone: ProcessScenario = {
       await until(
         "the escrow is empty",
         isRollup(({ escrow }) => escrow === 0n),
+        EXITS_MS_MAX,
       );
       const { summary, text = "" } = (await stage.concludeTraffic()).validity ?? {};
       const { exits, keysShown, conserved } = (summary ?? {}) as Readonly<Record<string, unknown>>;
