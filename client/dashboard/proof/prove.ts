@@ -3,15 +3,18 @@
 import { useEffect, useState } from "preact/hooks";
 import { assert } from "../../../types/assert.ts";
 import { after, whileSeen } from "../attention.ts";
-import type { Checked, Question, Task, Unanswered, Verdict, WorkerRequest, WorkerResponse } from "./questions.ts";
+import type { Checked, Question, Task, Trust, Unanswered, Verdict, WorkerRequest, WorkerResponse } from "./questions.ts";
 
 const waiting = new Map<number, (result: unknown) => void>();
 let createWorker: (() => Worker) | undefined;
 let worker: Worker | undefined;
+let trust: Trust | undefined;
 let nextId = 0;
 
-export function setWorkerFactory(factory: () => Worker): void {
+/** Without `trusted`, the worker trusts the first genesis that it sees. */
+export function setWorkerFactory(factory: () => Worker, trusted?: Trust): void {
   createWorker = factory;
+  trust = trusted;
 }
 
 function start(): Worker {
@@ -29,7 +32,7 @@ export function runTask<Result>(path: string, task: Task): Promise<Result | Unan
   worker ??= start();
   const id = nextId++;
   // The worker's file has another base URL than the page.
-  worker.postMessage({ id, path: new URL(path, document.baseURI).href, task } satisfies WorkerRequest);
+  worker.postMessage({ id, path: new URL(path, document.baseURI).href, task, trust } satisfies WorkerRequest);
   return new Promise((resolve) => waiting.set(id, (result) => resolve(result as Result | Unanswered)));
 }
 

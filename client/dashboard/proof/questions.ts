@@ -1,9 +1,10 @@
 /** The messages between the page and the worker that checks proofs. */
 
 import type { BlockHeader } from "../../../types/blocks/block.ts";
-import type { AccountId, Height, TransactionHash } from "../../../types/ids.ts";
+import type { AccountId, ChainId, Height, TransactionHash } from "../../../types/ids.ts";
 import type { LightFlaw, ProvenOutcome } from "../../light_client.ts";
 import type { MarketProofFlaw } from "../../market_proof.ts";
+import type { Checkpoint } from "../../validator_sets.ts";
 
 export type Question =
   | { readonly type: "head" }
@@ -34,11 +35,20 @@ export interface Task {
   readonly type: string;
 }
 
+/** LG6: what a page knows about its chain without asking a node. */
+export interface Trust {
+  readonly chainId: ChainId;
+  readonly checkpoint: Checkpoint | undefined;
+  /** The URLs of all its nodes. */
+  readonly nodes: readonly string[];
+}
+
 export interface WorkerRequest {
   readonly id: number;
   /** The URL of the node, without `/v1`. */
   readonly path: string;
   readonly task: Task;
+  readonly trust: Trust | undefined;
 }
 
 export interface WorkerResponse {

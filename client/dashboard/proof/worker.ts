@@ -1,5 +1,5 @@
-/** The worker of the page. It verifies responses with the SDK's light client (about 25 ms for a certificate) and runs the tasks of panels. It trusts
- *  the first genesis that it sees; the page shows that chain's id for the user to compare. */
+/** The worker of the page. It verifies responses with the SDK's light client (about 25 ms for a certificate) and runs the tasks of panels. Unless the
+ *  page names a chain, it trusts the first genesis that it sees; the dashboard shows that chain's id for the user to compare. */
 
 import type { ChainId } from "../../../types/ids.ts";
 import type { ModuleApi } from "../../../types/modules/declaration.ts";
@@ -10,7 +10,7 @@ import { operationFields } from "../../../types/rpc/transactions.ts";
 import { shownOperations } from "../../../types/transactions/operation_json.ts";
 import { hashHeader } from "../../certified_header.ts";
 import { createChainKnowledge } from "../../chain_knowledge.ts";
-import { createNodeLightClient, type NodeLightClient } from "../../light_client.ts";
+import { createNodeLightClient, type LightClientOptions, type NodeLightClient } from "../../light_client.ts";
 import { type CallRoute, createRouteCaller } from "../../route_caller.ts";
 import { createRpc, type Rpc } from "../../rpc.ts";
 import type { Checked, Question, Unanswered, WorkerRequest, WorkerResponse } from "./questions.ts";
@@ -26,6 +26,10 @@ export interface Node {
   readonly call: CallRoute;
   readonly chainId: ChainId;
   readonly light: NodeLightClient;
+  /** For `createClient` and `createTrader`, with `chainId`. */
+  readonly checkpoint: LightClientOptions["checkpoint"];
+  /** This node, and then those to which a client may fail over. */
+  readonly urls: readonly string[];
 }
 
 /** What a panel's `worker.ts` exports as `tasks`, by the `type` of the task. */
@@ -38,20 +42,23 @@ let chainId: ChainId | undefined;
 /** CL10: the page of a testnet asks several nodes. */
 const knowledge = createChainKnowledge();
 
-async function open(path: string): Promise<Node | undefined> {
+async function open({ path, trust }: WorkerRequest): Promise<Node | undefined> {
   const rpc = createRpc({ baseUrl: path, deadlineMs: DEADLINE_MS });
   const genesis = await rpc.genesis();
   if (!genesis.ok) return undefined;
-  chainId ??= genesis.value.chainId;
+  chainId ??= trust?.chainId ?? genesis.value.chainId;
   const known: Rpc = { ...rpc, genesis: async () => genesis };
   // A node of another chain gets no shared knowledge, so that its genesis is reported as a mismatch.
   const shared = genesis.value.chainId === chainId ? knowledge : createChainKnowledge();
   const call = createRouteCaller({ baseUrl: path, deadlineMs: DEADLINE_MS });
-  return { rpc: known, call, chainId, light: createNodeLightClient({ rpc: known, chainId, checkpoint: "genesis" }, shared) };
+  const checkpoint = trust === undefined ? "genesis" : trust.checkpoint;
+  const urls = [...new Set([path, ...(trust?.nodes ?? [])])];
+  return { rpc: known, call, chainId, checkpoint, urls, light: createNodeLightClient({ rpc: known, chainId, checkpoint }, shared) };
 }
 
-async function run({ path, task }: WorkerRequest, tasks: ReadonlyMap<string, Tasks[string]>): Promise<unknown> {
-  const opening = nodes.get(path) ?? open(path);
+async function run(request: WorkerRequest, tasks: ReadonlyMap<string, Tasks[string]>): Promise<unknown> {
+  const { path, task } = request;
+  const opening = nodes.get(path) ?? open(request);
   nodes.set(path, opening);
   const node = await opening;
   if (node !== undefined) return (tasks.get(task.type) ?? check)(task as never, node);

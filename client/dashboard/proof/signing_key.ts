@@ -1,0 +1,9 @@
+/** A key as the page hands it to the worker. A CryptoKey survives `postMessage` without becoming extractable. */
+
+import type { AccountId } from "../../../types/ids.ts";
+
+export type SigningKey =
+  /** The owner's seed, as 64 hex digits. */
+  | { readonly type: "seed"; readonly seed: string }
+  /** X10: an agent that trades for a subaccount of `owner`. */
+  | { readonly type: "agent"; readonly id: AccountId; readonly key: CryptoKey; readonly owner: AccountId };
