@@ -9,19 +9,18 @@ import { loadModules, type SimulatedModule } from "../simulator/module_sim.ts";
 import { createMutationRun, type MutationResult } from "../simulator/mutants/mutation_run.ts";
 import { type MutantOptions, mutantsUsage, parseMutantOptions } from "../simulator/mutants/options.ts";
 import { describeMutant, describeResult, describeSummary, eventOf, summaryOf } from "../simulator/mutants/report.ts";
-import { mutantsOf } from "../simulator/mutants/table.ts";
+import { readMutants } from "../simulator/mutants/table.ts";
 import { runBounded } from "./gate/processes.ts";
 
 async function main(args: readonly string[]): Promise<number> {
-  const modules = await loadModules(MODULES);
-  const all = mutantsOf(modules);
+  const all = readMutants();
   const parsed = parseMutantOptions(args, all);
   if (parsed.type !== "run") {
     const text = parsed.type === "help" ? mutantsUsage(all) : all.map(describeMutant).join("\n");
     process.stdout.write(`${text}\n`);
     return EXIT_CODES.ok;
   }
-  return run(parsed.options, modules);
+  return run(parsed.options, await loadModules(MODULES));
 }
 
 async function run({ mutants, seconds, jobs, json }: MutantOptions, modules: readonly SimulatedModule[]): Promise<number> {

@@ -1,12 +1,10 @@
-/** What the simulator adds to the module list for declared modules: their clients and plans, the test module `lockers`, and the kernel's scenarios and
- *  planted bugs. It adds nothing to a scenario without the key `modules`. */
+/** What the simulator adds to the module list for declared modules: their clients and plans, the test module `lockers`, and the kernel's scenarios.
+ *  It adds nothing to a scenario without the key `modules`. */
 
 import { fileURLToPath } from "node:url";
 import { kernelScript } from "../combined/kernel_script.ts";
-import { COMBINED_MUTANTS } from "../combined/mutants.ts";
 import { allScriptActorsOf, type ScriptHooks, startScripts } from "../combined/script.ts";
 import { createTwins } from "../combined/twins.ts";
-import type { Mutant } from "../mutants/mutant.ts";
 import type { GenesisHooks } from "../workload/genesis.ts";
 import type { ModelHooks } from "../workload/module_model.ts";
 import type { TrafficHooks } from "../workload/module_traffic.ts";
@@ -14,11 +12,10 @@ import { type DeclaredHooks, isCombined } from "./declared.ts";
 import { lockers1 } from "./lockers/api.ts";
 import { models } from "./lockers/model.ts";
 import { states } from "./lockers/state.ts";
-import { KERNEL_MUTANTS } from "./mutants.ts";
 import { createBundleDrawer, declaredGenesis, startDeclaredTraffic } from "./traffic.ts";
 
 type Named = DeclaredHooks & ScriptHooks & { readonly name: string };
-type Files = { readonly directory?: string; readonly mutants?: readonly Mutant[] };
+type Files = { readonly directory?: string };
 
 export function kernelSimsOf(listed: readonly Named[]): readonly (Named & GenesisHooks & ModelHooks & TrafficHooks & Files)[] {
   const { name } = lockers1;
@@ -36,9 +33,5 @@ export function kernelSimsOf(listed: readonly Named[]): readonly (Named & Genesi
     startTraffic: (context) => void startScripts(context, scripted),
     createFollower: (context) => (isCombined(context.scenario) ? createTwins(context) : undefined),
   };
-  return [
-    ...lockers,
-    { name: "kernel", ...kernel, directory: import.meta.dirname, mutants: KERNEL_MUTANTS },
-    { name: "combined", ...combined, mutants: COMBINED_MUTANTS },
-  ];
+  return [...lockers, { name: "kernel", ...kernel, directory: import.meta.dirname }, { name: "combined", ...combined }];
 }

@@ -17,6 +17,10 @@ export const MUTANT_VARIABLE = "SEALSTONE_MUTANT";
 /** As soon as a hook is registered, Deno 2.9 compiles native addons as JavaScript. This is JavaScript that loads the addon. */
 const LOAD_ADDON = { format: "commonjs", shortCircuit: true, source: "process.dlopen(module, __filename);" } as const;
 
+/** The mutated text of each file of the planted bug, and the files that nothing has loaded yet, by URL. */
+const sources = new Map<string, string>();
+const waiting = new Map<string, string>();
+
 export interface AppliedMutant {
   /** The mutant's files that no module has imported yet; empty once the bug is in force. */
   readonly notLoaded: readonly string[];
@@ -24,13 +28,10 @@ export interface AppliedMutant {
 
 /** Throws MutantDoesNotFit at once, before anything is loaded, when the table does not fit the sources. */
 export function applyMutant(mutant: Mutant): AppliedMutant {
-  const sources = new Map<string, string>();
-  const waiting = new Map<string, string>();
   for (const file of filesOf(mutant)) {
     const path = join(PROJECT_ROOT, file);
     const url = pathToFileURL(path).href;
-    const text = mutate(readFileSync(path, "utf8"), mutant, file);
-    sources.set(url, OWN_RUNTIME === "deno" ? stripTypeScriptTypes(text) : text);
+    sources.set(url, mutate(readFileSync(path, "utf8"), mutant, file));
     waiting.set(url, file);
   }
   registerHooks({
@@ -39,7 +40,8 @@ export function applyMutant(mutant: Mutant): AppliedMutant {
       const source = sources.get(url);
       if (source === undefined) return nextLoad(url, context);
       waiting.delete(url);
-      return { format: OWN_RUNTIME === "deno" ? "module" : "module-typescript", shortCircuit: true, source };
+      if (OWN_RUNTIME === "deno") return { format: "module", shortCircuit: true, source: stripTypeScriptTypes(source) };
+      return { format: "module-typescript", shortCircuit: true, source };
     },
   });
   return {
@@ -47,4 +49,12 @@ export function applyMutant(mutant: Mutant): AppliedMutant {
       return [...waiting.values()];
     },
   };
+}
+
+/** The text of a project's file, with the planted bug if it edits that file. Tests use it for sources that are compiled, not imported. */
+export function readPlanted(file: string): string {
+  const path = join(PROJECT_ROOT, file);
+  const url = pathToFileURL(path).href;
+  waiting.delete(url);
+  return sources.get(url) ?? readFileSync(path, "utf8");
 }

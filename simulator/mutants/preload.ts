@@ -2,12 +2,8 @@
  *  ./simulator/mutants/preload.ts scripts/simulate.ts --seed 7` (Deno: `deno run -A --preload …`). It announces the bug on stderr, and
  *  exits with code 2 if it cannot plant it. */
 
-import { execFileSync } from "node:child_process";
-import { join } from "node:path";
 import process from "node:process";
-import { OWN_RUNTIME, PROJECT_ROOT } from "../../node/command/runtimes.ts";
 import { applyMutant, MUTANT_VARIABLE } from "./apply.ts";
-import type { Mutant } from "./mutant.ts";
 import { findMutant } from "./table.ts";
 
 const ENVIRONMENT_EXIT_CODE = 2;
@@ -17,16 +13,8 @@ function refuse(message: string): never {
   process.exit(ENVIRONMENT_EXIT_CODE);
 }
 
-/** Another process looks up a module's bug. Loading the modules here would load the code before the bug is planted in it. */
-function findInModules(name: string): Mutant | undefined {
-  const args = [...(OWN_RUNTIME === "deno" ? ["run", "-A"] : []), join(PROJECT_ROOT, "scripts", "mutant_lookup.ts"), name];
-  // NODE_OPTIONS may name this preload.
-  const text = execFileSync(process.execPath, args, { encoding: "utf8", env: { ...process.env, NODE_OPTIONS: "" } });
-  return (JSON.parse(text) as Mutant | null) ?? undefined;
-}
-
 function plant(name: string | undefined): void {
-  const mutant = name === undefined ? undefined : (findMutant(name, []) ?? findInModules(name));
+  const mutant = name === undefined ? undefined : findMutant(name);
   if (mutant === undefined) return refuse(`${MUTANT_VARIABLE}=${name ?? ""} names no planted bug; npm run mutants -- --list shows them`);
   try {
     const applied = applyMutant(mutant);

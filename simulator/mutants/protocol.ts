@@ -3,7 +3,6 @@
 import type { Mutant } from "./mutant.ts";
 
 export interface MutationHooks<Module> {
-  readonly mutants?: readonly Mutant[];
   /** Case 0, 1, 2 and so on for planted bugs whose class is the module's name. Where it gives none, a seed with the module runs. */
   mutationCase?(index: number, modules: readonly Module[]): MutationCase | undefined;
 }
@@ -17,7 +16,7 @@ export interface MutationCase {
 export interface MutationOrder {
   /** The module whose cases are run. If undefined, the corpus and plain seeds are run. */
   readonly source: string | undefined;
-  /** Undefined for a control run without a bug. The bug comes as data, because looking it up would load code before it is planted. */
+  /** Undefined for a control run without a bug. */
   readonly mutant: Mutant | undefined;
   /** Index of the first case, or how the name of its scenario begins. */
   readonly from: number | string;

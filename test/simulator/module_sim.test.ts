@@ -5,7 +5,6 @@ import t from "tap";
 import { implement } from "../../ledger/modules/interface.ts";
 import { loadModules, type ModuleSim } from "../../simulator/module_sim.ts";
 import { caseAt, caseNamed } from "../../simulator/mutants/cases.ts";
-import { findMutant } from "../../simulator/mutants/table.ts";
 import { runScenario } from "../../simulator/run.ts";
 import { scenario } from "../../simulator/scenario/build.ts";
 import { findScenario } from "../../simulator/scenario/library.ts";
@@ -64,13 +63,11 @@ for (const [hook, sim, invariant, detail] of FAILING) {
   });
 }
 
-t.test("SIM8: a module's scenarios and planted bugs are found", async (t) => {
+t.test("SIM8: a module's scenarios are found, and searched for planted bugs", async (t) => {
   const directory = t.testdir({ corpus: { "trial_short.yaml": writeScenario(SHORT) } });
-  const mutant = { name: "trial-bug", rule: "L1", class: "trial", what: "A trial.", file: "a.ts", find: "a", replace: "b" };
-  const trial = await withTrial({ directory, mutants: [mutant] });
+  const trial = await withTrial({ directory });
   t.match(findScenario("trial_short", trial), { ok: true, scenario: { name: "trial_short" } });
   t.match(findScenario("trial_short", modules), { ok: false });
-  t.equal(findMutant("trial-bug", trial), mutant);
   const { name, run } = caseAt(caseNamed("trial_short", trial), undefined, trial);
   t.match(name.replay.at(-1), join("corpus", "trial_short.yaml"));
   t.equal(await run(), undefined);

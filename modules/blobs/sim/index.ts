@@ -4,7 +4,6 @@ import type { ModuleSim } from "../../../simulator/module_sim.ts";
 import { namesModule } from "../../../simulator/modules/named.ts";
 import { blobs } from "../api.ts";
 import { model } from "./model.ts";
-import { MUTANTS } from "./mutants.ts";
 import { BlobTraffic, PARAMETERS, senderOf } from "./traffic.ts";
 
 export const sim: ModuleSim = {
@@ -25,5 +24,4 @@ export const sim: ModuleSim = {
       },
     };
   },
-  mutants: MUTANTS,
 };

@@ -6,7 +6,6 @@ import { runScenario } from "../../../simulator/run.ts";
 import { findScenario } from "../../../simulator/scenario/library.ts";
 import { bridgeGenesis, PARAMETERS } from "./cast.ts";
 import { connectBridge } from "./connect.ts";
-import { MUTANTS } from "./mutants.ts";
 import { limitAndPause } from "./scripts.ts";
 import { extendSeed } from "./seeds.ts";
 
@@ -17,7 +16,6 @@ export const sim: ModuleSim = {
   connectClusters: (run) => connectBridge(run)?.hooks,
   extendSeed,
   scripts: (context) => [limitAndPause(context)],
-  mutants: MUTANTS,
   mutationCase,
 };
 

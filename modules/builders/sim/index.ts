@@ -3,7 +3,6 @@
 
 import type { ModuleSim } from "../../../simulator/module_sim.ts";
 import { BuildersModel } from "./model.ts";
-import { MUTANTS } from "./mutants.ts";
 import { createReceiptRules } from "./receipt_rules.ts";
 import { legacyOperations, scripts } from "./scripts.ts";
 
@@ -12,5 +11,4 @@ export const sim: ModuleSim = {
   createReceiptRules,
   legacyOperations,
   scripts,
-  mutants: MUTANTS,
 };

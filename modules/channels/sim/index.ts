@@ -6,7 +6,6 @@ import { FEE_ASSET } from "../../../simulator/workload/genesis.ts";
 import { channels } from "../api.ts";
 import { createFollower } from "./follower.ts";
 import { model } from "./model.ts";
-import { MUTANTS } from "./mutants.ts";
 import { PARAMETERS, partiesOf, startChannelTraffic } from "./traffic.ts";
 
 export const sim: ModuleSim = {
@@ -16,5 +15,4 @@ export const sim: ModuleSim = {
   genesis: (keys) => (namesModule(keys.scenario, channels.name) ? { spenders: Object.values(partiesOf(keys)) } : undefined),
   startTraffic: (context) => (namesModule(context.scenario, channels.name) ? startChannelTraffic(context) : undefined),
   createFollower: ({ ledger }) => createFollower({ ledger, feeAsset: FEE_ASSET }),
-  mutants: MUTANTS,
 };

@@ -3,7 +3,6 @@
 import type { ModuleSim } from "../../../simulator/module_sim.ts";
 import { besideModel } from "./beside_model.ts";
 import { createFollower } from "./follower.ts";
-import { MUTANTS } from "./mutants.ts";
 import { combinedParametersOf, hasFees, PARAMETERS, spammersOf, startSpam } from "./traffic.ts";
 
 export const sim: ModuleSim = {
@@ -15,5 +14,4 @@ export const sim: ModuleSim = {
   startTraffic: (context) => (hasFees(context.scenario) ? startSpam(context) : undefined),
   createFollower,
   besideModel,
-  mutants: MUTANTS,
 };

@@ -2,7 +2,6 @@
 
 import type { ModuleSim } from "../../../simulator/module_sim.ts";
 import { createFollower } from "./follower.ts";
-import { MUTANTS } from "./mutants.ts";
 import { useSecondKey } from "./scripts.ts";
 import { guardsGenesis, PARAMETERS, startGuardsTraffic } from "./traffic.ts";
 
@@ -13,5 +12,4 @@ export const sim: ModuleSim = {
   createFollower,
   directory: import.meta.dirname,
   scripts: (context) => [useSecondKey(context)],
-  mutants: MUTANTS,
 };

@@ -7,7 +7,6 @@ import type { Scenario } from "../../../simulator/scenario/manifest.ts";
 import { hidden } from "../api.ts";
 import { compareHidden } from "./comparison.ts";
 import { HiddenFollower } from "./follower.ts";
-import { MUTANTS } from "./mutants.ts";
 import { openAndRetire, openMidpoint } from "./scripts.ts";
 import { stateWithTokens } from "./tokens.ts";
 import { combinedParametersOf, HiddenTraffic, hiddenGenesis, PARAMETERS } from "./traffic.ts";
@@ -24,7 +23,6 @@ export const sim: ModuleSim = {
   extendSeed: withSealing,
   directory: import.meta.dirname,
   scripts: (context) => [openMidpoint(context), openAndRetire(context)],
-  mutants: MUTANTS,
   mutationCase,
 };
 

@@ -5,7 +5,6 @@ import type { MutationCase } from "../../../simulator/mutants/protocol.ts";
 import { LENDING_LIMITS } from "../limits.ts";
 import { compareLending, STEPS_OF_SEED } from "./comparison.ts";
 import { LendingFollower } from "./follower.ts";
-import { MUTANTS } from "./mutants.ts";
 import { scripts } from "./scripts.ts";
 import { lendingGenesis, PARAMETERS, startLendingTraffic } from "./traffic.ts";
 
@@ -16,7 +15,6 @@ export const sim: ModuleSim = {
   createFollower: ({ ledger }) => new LendingFollower({ ledger, limits: LENDING_LIMITS }),
   directory: import.meta.dirname,
   scripts,
-  mutants: MUTANTS,
   mutationCase,
 };
 

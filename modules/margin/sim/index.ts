@@ -5,7 +5,6 @@ import type { MutationCase } from "../../../simulator/mutants/protocol.ts";
 import { MARGIN_LIMITS } from "../limits.ts";
 import { compareMargin } from "./comparison.ts";
 import { createInvariantFollower, MarginFollower, USERS_OF_STORE } from "./follower.ts";
-import { MUTANTS } from "./mutants.ts";
 import { scripts } from "./scripts.ts";
 import { marginGenesis, PARAMETERS, startMarginTraffic } from "./traffic.ts";
 
@@ -25,7 +24,6 @@ export const sim: ModuleSim = {
   },
   directory: import.meta.dirname,
   scripts,
-  mutants: MUTANTS,
   mutationCase,
 };
 

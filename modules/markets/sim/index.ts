@@ -5,7 +5,6 @@ import type { MutationCase } from "../../../simulator/mutants/protocol.ts";
 import { compareMarkets, versionsOfSeed } from "./comparison.ts";
 import { floodGenesis, startFloodTraffic } from "./flood_traffic.ts";
 import { MarketsModuleModel } from "./module_model.ts";
-import { MUTANTS } from "./mutants.ts";
 import { createReceiptRules } from "./receipt_rules.ts";
 import { legacyOperations, scripts } from "./scripts.ts";
 import { startMarketTraffic, tradersGenesis, upgradeOf } from "./traffic.ts";
@@ -21,7 +20,6 @@ export const sim: ModuleSim = {
   directory: import.meta.dirname,
   legacyOperations,
   scripts,
-  mutants: MUTANTS,
   mutationCase,
 };
 

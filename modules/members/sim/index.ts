@@ -3,7 +3,6 @@
 
 import type { ModuleSim } from "../../../simulator/module_sim.ts";
 import { createMembersModel } from "./module_model.ts";
-import { MUTANTS } from "./mutants.ts";
 import { RECEIPT_RULES, readMemberRequest } from "./requests.ts";
 import { legacyOperations, scripts } from "./scripts.ts";
 import { ownersOf, startMemberTraffic } from "./traffic.ts";
@@ -16,5 +15,4 @@ export const sim: ModuleSim = {
   startTraffic: startMemberTraffic,
   legacyOperations,
   scripts,
-  mutants: MUTANTS,
 };

@@ -5,7 +5,6 @@ import { namesModule } from "../../../simulator/modules/named.ts";
 import { namespaces } from "../api.ts";
 import { createFollower } from "./follower.ts";
 import { model } from "./model.ts";
-import { MUTANTS } from "./mutants.ts";
 import { PARAMETERS, startNamespaceTraffic, writersOf } from "./traffic.ts";
 
 export const sim: ModuleSim = {
@@ -15,5 +14,4 @@ export const sim: ModuleSim = {
   genesis: (keys) => (namesModule(keys.scenario, namespaces.name) ? { spenders: writersOf(keys) } : undefined),
   startTraffic: (context) => (namesModule(context.scenario, namespaces.name) ? startNamespaceTraffic(context) : undefined),
   createFollower,
-  mutants: MUTANTS,
 };

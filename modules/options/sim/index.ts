@@ -7,7 +7,6 @@ import { createInvariantFollower, MarginFollower, USERS_OF_STORE } from "../../m
 import { OPTIONS_LIMITS } from "../limits.ts";
 import { compareOptions } from "./comparison.ts";
 import { OptionsFollower } from "./follower.ts";
-import { MUTANTS } from "./mutants.ts";
 import { settleEarly } from "./scripts.ts";
 import { optionsGenesis, PARAMETERS, startOptionsTraffic } from "./traffic.ts";
 
@@ -26,7 +25,6 @@ export const sim: ModuleSim = {
   },
   directory: import.meta.dirname,
   scripts: (context) => [settleEarly(context)],
-  mutants: MUTANTS,
   mutationCase,
 };
 

@@ -5,7 +5,6 @@ import { namesModule } from "../../../simulator/modules/named.ts";
 import { createStream } from "../../../simulator/trace/streams.ts";
 import type { FeedPrice } from "../wire/feeds.ts";
 import { createFollower } from "./follower.ts";
-import { MUTANTS } from "./mutants.ts";
 import { parametersOf, reportersOf, startReporters } from "./reporters.ts";
 import { scripts } from "./scripts.ts";
 
@@ -20,7 +19,6 @@ export const sim: ModuleSim = {
   },
   createFollower,
   scripts,
-  mutants: MUTANTS,
 };
 
 /** Prices move a little each second, and every four seconds they may jump. */

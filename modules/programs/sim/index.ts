@@ -2,10 +2,8 @@
 
 import type { ModuleSim } from "../../../simulator/module_sim.ts";
 import { createFollower } from "./follower.ts";
-import { MUTANTS } from "./mutants.ts";
 import { scripts } from "./scripts.ts";
 import { callersOf, hasOwnTraffic, parametersOf, startProgramTraffic } from "./traffic.ts";
-import { VM_MUTANTS } from "./vm_mutants.ts";
 
 export const sim: ModuleSim = {
   directory: import.meta.dirname,
@@ -15,5 +13,4 @@ export const sim: ModuleSim = {
   startTraffic: (context) => (hasOwnTraffic(context) ? startProgramTraffic(context) : undefined),
   createFollower,
   scripts,
-  mutants: [...MUTANTS, ...VM_MUTANTS],
 };

@@ -10,7 +10,6 @@ import { DAY_MS_MIN } from "../../../types/rent/leaf.ts";
 import { rent } from "../api.ts";
 import { state } from "../state/index.ts";
 import { RentModel } from "./model.ts";
-import { MUTANTS } from "./mutants.ts";
 import { crowdOf, peopleOf, startSleepers } from "./traffic.ts";
 
 export const sim: ModuleSim = {
@@ -24,7 +23,6 @@ export const sim: ModuleSim = {
     return { follow: (block, result) => model.follow(ledger, block, result) };
   },
   scripts: (context) => [renewOther(context)],
-  mutants: MUTANTS,
 };
 
 const isUsed = ({ modules }: Scenario): boolean => choicesOf(modules).some(({ name }) => name === rent.name);

@@ -5,7 +5,6 @@ import { namesModule } from "../../../simulator/modules/named.ts";
 import { SECOND_ASSET } from "../../../simulator/workload/genesis.ts";
 import { rollups } from "../api.ts";
 import { RollupFollower } from "./follower.ts";
-import { MUTANTS } from "./mutants.ts";
 import { castOf } from "./parties.ts";
 import { collectDebt } from "./scripts.ts";
 import { PARAMETERS, startRollupTraffic } from "./traffic.ts";
@@ -18,5 +17,4 @@ export const sim: ModuleSim = {
     context.nodes && namesModule(context.scenario, rollups.name) ? startRollupTraffic(context, context.nodes) : undefined,
   createFollower: (context) => new RollupFollower(context, SECOND_ASSET),
   scripts: (context) => [collectDebt(context)],
-  mutants: MUTANTS,
 };

@@ -5,7 +5,6 @@ import { namesModule } from "../../../simulator/modules/named.ts";
 import { FEE_ASSET } from "../../../simulator/workload/genesis.ts";
 import { settlement } from "../api.ts";
 import { createFollower } from "./follower.ts";
-import { MUTANTS } from "./mutants.ts";
 import { collectDebt } from "./scripts.ts";
 import { dealersOf, PARAMETERS, startSettlementTraffic } from "./traffic.ts";
 
@@ -16,5 +15,4 @@ export const sim: ModuleSim = {
   startTraffic: (context) => (namesModule(context.scenario, settlement.name) ? startSettlementTraffic(context) : undefined),
   createFollower: ({ ledger }) => createFollower({ ledger, feeAsset: FEE_ASSET }),
   scripts: (context) => [collectDebt(context)],
-  mutants: MUTANTS,
 };

@@ -4,7 +4,6 @@ import type { ModuleSim } from "../../../simulator/module_sim.ts";
 import { namesModule } from "../../../simulator/modules/named.ts";
 import { statements } from "../api.ts";
 import { createFollower } from "./follower.ts";
-import { MUTANTS } from "./mutants.ts";
 import { holdersOf, PARAMETERS, startStatementTraffic } from "./traffic.ts";
 
 export const sim: ModuleSim = {
@@ -13,5 +12,4 @@ export const sim: ModuleSim = {
   genesis: (keys) => (namesModule(keys.scenario, statements.name) ? { spenders: holdersOf(keys) } : undefined),
   startTraffic: (context) => (namesModule(context.scenario, statements.name) ? startStatementTraffic(context) : undefined),
   createFollower,
-  mutants: MUTANTS,
 };

@@ -1,4 +1,4 @@
-/** The symbols' part of the simulator: parameters with which the module activates, and planted bugs. The auditor runs the handlers on its
+/** The symbols' part of the simulator: parameters with which the module activates. The auditor runs the handlers on its
  *  own model of the kernel; an independent model of the rules is in the module's test. */
 
 import { type Script, type ScriptContext, scriptActorsOf, send } from "../../../simulator/combined/script.ts";
@@ -8,31 +8,11 @@ import { slotsOf } from "../../../simulator/modules/slots.ts";
 import { SECOND_ASSET } from "../../../simulator/workload/genesis.ts";
 import { symbols } from "../api.ts";
 
-const COMMON = { class: "symbols", file: "modules/symbols/state/index.ts", test: "modules/symbols/test/symbols.test.ts" } as const;
-
 export const sim: ModuleSim = {
   parameters: { registrar: "1".repeat(64), assets: "1=USD" },
   parametersOf: (keys) =>
     isCombined(keys.scenario) ? { registrar: scriptActorsOf(keys, symbols.name)[0].account, assets: "1=USD" } : undefined,
   scripts: (context) => [nameAsset(context)],
-  mutants: [
-    {
-      ...COMMON,
-      name: "look-alike-symbol-accepted",
-      rule: "SY2",
-      find: "const skeleton = skeletonOf(symbol);",
-      replace: "const skeleton = symbol;",
-      what: "Another asset can be called U5D beside USD.",
-    },
-    {
-      ...COMMON,
-      name: "anybody-names-assets",
-      rule: "SY3",
-      find: "sender.id === parameters.registrar",
-      replace: 'sender.id !== ""',
-      what: "Every account can give an asset a symbol.",
-    },
-  ],
 };
 
 function* nameAsset({ actors: [registrar] }: ScriptContext): Script {

@@ -5,7 +5,6 @@ import { namesModule } from "../../../simulator/modules/named.ts";
 import { peopleOf } from "../../venue/sim/index.ts";
 import { validity } from "../api.ts";
 import { createFollower } from "./follower.ts";
-import { MUTANTS } from "./mutants.ts";
 import { createAndRetire } from "./scripts.ts";
 import { verifyToken } from "./tokens.ts";
 import { actorsOf, PARAMETERS, PrivateTraffic } from "./traffic.ts";
@@ -22,5 +21,4 @@ export const sim: ModuleSim = {
   },
   createFollower,
   scripts: (context) => [createAndRetire(context)],
-  mutants: MUTANTS,
 };

@@ -12,7 +12,6 @@ import { Height } from "../../../types/ids.ts";
 import { decodeLongOperation } from "../../../types/modules/long_operation.ts";
 import { venue } from "../api.ts";
 import { createFollower } from "./follower.ts";
-import { MUTANTS } from "./mutants.ts";
 import { actsAtOnce, peopleOf } from "./people.ts";
 import { createStepDrawer, firstSignersOf } from "./random_steps.ts";
 import { scripts } from "./scripts.ts";
@@ -35,7 +34,6 @@ export const sim: ModuleSim = {
   startTraffic: (context) => (isSubject(context.scenario) ? startPeople(context) : undefined),
   createFollower,
   scripts,
-  mutants: MUTANTS,
 };
 
 /** The guardian's halts would disturb the traffic of modules that only need this one. */

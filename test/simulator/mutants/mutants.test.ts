@@ -1,26 +1,27 @@
 /** The hunt for planted bugs: its command line, its report, and the canary in a process of its own on the runtime of this test. */
 
 import { execFileSync } from "node:child_process";
-import { existsSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import process from "node:process";
 import t from "tap";
 import { CommandFailure } from "../../../node/command/failure.ts";
 import { OWN_RUNTIME, PROJECT_ROOT } from "../../../node/command/runtimes.ts";
+import { applyMutant, readPlanted } from "../../../simulator/mutants/apply.ts";
 import { CANARY } from "../../../simulator/mutants/canary.ts";
 import type { Mutant } from "../../../simulator/mutants/mutant.ts";
 import { type MutationResult, replayCommand, runMutant } from "../../../simulator/mutants/mutation_run.ts";
 import { type MutantOptions, mutantsUsage, parseMutantOptions } from "../../../simulator/mutants/options.ts";
 import { parseMutationEvent } from "../../../simulator/mutants/protocol.ts";
 import { describeResult, describeSummary, eventOf, summaryOf } from "../../../simulator/mutants/report.ts";
-import { findMutant, mutantsOf } from "../../../simulator/mutants/table.ts";
+import { readMutants } from "../../../simulator/mutants/table.ts";
 import { modules } from "../../support/simulator.ts";
 
-const MUTANTS = mutantsOf(modules);
+const MUTANTS = readMutants();
 const CANARY_SECONDS = 60;
 
 function mutantOf(name: string): Mutant {
-  const mutant = findMutant(name, modules);
+  const mutant = MUTANTS.find((each) => each.name === name);
   if (mutant === undefined) throw new Error(`${name} is in the table`);
   return mutant;
 }
@@ -72,7 +73,7 @@ t.test("parseMutantOptions: without arguments all bugs, one at a time; each opti
   t.same(some, { mutants: [mutantOf("votes-again"), mutantOf(CANARY)], seconds: 5, jobs: 2, json: true });
   t.same(parseMutantOptions(["--help", "--seconds", "none"], MUTANTS), { type: "help" });
   t.same(parseMutantOptions(["--list"], MUTANTS), { type: "list" });
-  t.match(mutantsUsage(MUTANTS), /Exit codes: 0 all were found, 1 usage, 2 environment .*, 129 one survived/);
+  t.match(mutantsUsage(MUTANTS).replace(/\s+/g, " "), /Exit codes: 0 all were found, 1 usage, 2 environment .*, 129 one survived/);
 });
 
 t.test("parseMutantOptions: the slices of --quick hold each bug that names its own case once", async (t) => {
@@ -162,4 +163,15 @@ t.test("eventOf and describeResult: a kill with its case and replay command, a s
   t.match(describeResult(strange), /seed 9 did not end/);
   t.match(describeResult(strange), /fail without the bug too: seed 1/);
   t.match(eventOf(strange), { stuckIn: "seed 9", unsound: ["seed 1"] });
+});
+
+t.test("PB3: readPlanted: a bug in a file that is not TypeScript shows in its text, and not on disk", async (t) => {
+  const file = "LICENSE";
+  const text = readPlanted(file);
+  const find = text.slice(0, 200);
+  const applied = applyMutant({ name: "sample", rule: "R1", class: "views", what: "A sample.", file, find, replace: "" });
+  t.same(applied.notLoaded, [file]);
+  t.equal(readPlanted(file), text.slice(200));
+  t.same(applied.notLoaded, []);
+  t.equal(readFileSync(join(PROJECT_ROOT, file), "utf8"), text);
 });

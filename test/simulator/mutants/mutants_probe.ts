@@ -4,7 +4,7 @@ import process from "node:process";
 import { applyMutant } from "../../../simulator/mutants/apply.ts";
 import { findMutant } from "../../../simulator/mutants/table.ts";
 
-const mutant = findMutant(process.argv[2] ?? "", []);
+const mutant = findMutant(process.argv[2] ?? "");
 const applied = mutant === undefined ? undefined : applyMutant(mutant);
 const before = applied?.notLoaded ?? [];
 // Loaded only now, as everything must be that a bug is planted into.

@@ -18,11 +18,12 @@ import {
   occurrencesOf,
 } from "../../../simulator/mutants/mutant.ts";
 import { NAMED_CASES } from "../../../simulator/mutants/named_cases.ts";
+import { parsePatch } from "../../../simulator/mutants/patch.ts";
 import { SECOND_GUARDS } from "../../../simulator/mutants/second_guards.ts";
-import { findMutant, mutantsOf } from "../../../simulator/mutants/table.ts";
+import { findMutant, readMutants } from "../../../simulator/mutants/table.ts";
 import { listCorpus, modules } from "../../support/simulator.ts";
 
-const MUTANTS = mutantsOf(modules);
+const MUTANTS = readMutants();
 const MUTANTS_MIN = 50;
 
 const texts = new Map<string, string>();
@@ -49,7 +50,7 @@ t.test("PB2: MUTANTS: each edit's text occurs exactly once, the mutated file sti
     for (const file of filesOf(mutant)) {
       const mutated = mutate(sourceOf(file), mutant, file);
       t.not(mutated, sourceOf(file), `${mutant.name} changes ${file}`);
-      t.equal(faultOf(mutated), undefined, `${mutant.name}: ${file} parses`);
+      if (file.endsWith(".ts")) t.equal(faultOf(mutated), undefined, `${mutant.name}: ${file} parses`);
     }
   }
 });
@@ -93,8 +94,8 @@ t.test("MUTANTS: every class and each of the ten failures is planted, and the ca
       MUTANTS.some((mutant) => mutant.failure === failure),
       `failure ${failure}`,
     );
-  t.ok(findMutant(CANARY, modules));
-  t.equal(findMutant("nothing-of-the-kind", modules), undefined);
+  t.ok(findMutant(CANARY));
+  t.equal(findMutant("nothing-of-the-kind"), undefined);
 });
 
 interface Condition {
@@ -191,4 +192,20 @@ t.test("mutate: the edits of another file are left out, and those of one file ar
   t.same(filesOf(mutant), ["a.ts", "b.ts"]);
   t.equal(mutate("one four", mutant, "a.ts"), "two five");
   t.equal(mutate("x", mutant, "b.ts"), "y");
+});
+
+const PATCH =
+  "# Two bugs.\nclass: views\n\n= sample R1\nA sample.\n@ a.ts\n-one\n+two\n\n= other R2\nfailure: 3\nclass: pool\nOther.\n@ a.sol\n a\n-b\n@ b.ts\n-# c\n";
+
+t.test("parsePatch: defaults, fields, context and further edits are read, also with a byte order mark and CRLF", async (t) => {
+  const other = { name: "other", rule: "R2", class: "pool", what: "Other.", failure: 3, file: "a.sol", find: "a\nb", replace: "a" };
+  const expected = [sample({}), { ...other, also: [{ file: "b.ts", find: "# c", replace: "" }] }];
+  for (const text of [PATCH, `\uFEFF${PATCH.replaceAll("\n", "\r\n")}`]) t.strictSame(parsePatch(text, "x.patch"), expected);
+});
+
+t.test("parsePatch: a stray line or an incomplete bug is refused with its position", async (t) => {
+  t.throws(() => parsePatch(PATCH.replace("failure", "failures"), "x.patch"), /x\.patch:11: unexpected line/);
+  t.throws(() => parsePatch(PATCH.replace("@ a.ts\n", ""), "x.patch"), /x\.patch:6: unexpected line/);
+  for (const part of ["class: views\n", "A sample.\n", "@ a.ts\n-one\n+two\n"])
+    t.throws(() => parsePatch(PATCH.replace(part, ""), "x.patch"), /x\.patch: sample needs a sentence, a class and an edit/);
 });
