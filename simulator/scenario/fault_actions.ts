@@ -1,4 +1,4 @@
-/** Turns faults as users write them into the actions that drivers perform. Actions are part of trace hashes, so their form never changes. */
+/** Turns faults as users write them into the actions that drivers perform. SC8: all spellings of a fault give the same action. */
 
 import { unreachable } from "../../types/assert.ts";
 import type { ReadByzantine, ReadFault } from "./fault_schema.ts";

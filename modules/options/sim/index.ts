@@ -1,4 +1,5 @@
-/** The options module's part of the simulator: traders, the model with margin's invariants, scenarios and planted bugs. */
+/** The options module's part of the simulator: traders, the model with margin's invariants, scenarios and planted bugs.
+ *  The liquidation of stale series (X158) is in margin's state and model. */
 
 import type { ModuleSim } from "../../../simulator/module_sim.ts";
 import type { MutationCase } from "../../../simulator/mutants/protocol.ts";

@@ -12,7 +12,7 @@ const FORECAST_STEP_MS = 1_000;
 export interface ShardsService extends ModuleService {
   /** Undefined until the module is active. */
   read(): ShardsResponse | undefined;
-  /** Paid gas since this process started, by shard. */
+  /** SH14: paid gas since this process started, by shard. */
   readonly totalGas: readonly number[];
 }
 

@@ -1,4 +1,5 @@
-/** The part of validity in the simulator: owners and a cheating operator, tokens in place of proofs, a model, and planted bugs. */
+/** The part of validity in the simulator: owners and a cheating operator, tokens in place of proofs, a model, and planted bugs.
+ *  Those that leak a secret are found by the test of observers (ZK27). */
 
 import type { ModuleSim } from "../../../simulator/module_sim.ts";
 import { namesModule } from "../../../simulator/modules/named.ts";

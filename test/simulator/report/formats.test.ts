@@ -1,32 +1,9 @@
-/** NDJSON, JUnit and escaping: lines that scripts can read, and markup that no text of a run can break. */
+/** JUnit and escaping: markup that no text of a run can break. */
 
 import t from "tap";
 import type { Violation } from "../../../simulator/checks/checker.ts";
 import { escapeMarkup, scriptJson } from "../../../simulator/report/escape.ts";
-import { factLines, factToJson } from "../../../simulator/report/fact_json.ts";
 import { renderJunit } from "../../../simulator/report/junit.ts";
-import { ALL_SAMPLES, SAMPLE_FACTS } from "./sample_facts.ts";
-
-t.test("factToJson: every sample, one line of JSON with type and time first and no long hash or body", async (t) => {
-  for (const fact of ALL_SAMPLES) {
-    const line = factToJson(fact);
-    const parsed: unknown = JSON.parse(line);
-    t.match(parsed, { type: fact.type, atUs: fact.atUs });
-    t.ok(line.startsWith(`{"type":"${fact.type}","atUs":`), line);
-    t.notMatch(line, /"[0-9a-f]{13}|\n/, fact.type);
-    t.notMatch(line, /"signature"|"signers"|"0":/, "no bytes");
-    t.ok(line.length < 700, `${fact.type}: ${line.length} characters`);
-  }
-  t.equal([...factLines(ALL_SAMPLES)].join("").split("\n").length, ALL_SAMPLES.length + 1);
-});
-
-t.test("factToJson: a vote, this line", async (t) => {
-  const [vote] = SAMPLE_FACTS.signedVote;
-  t.equal(
-    vote && factToJson(vote),
-    '{"type":"signedVote","atUs":50,"validator":3,"vote":{"kind":"vote","view":12,"height":7,"block":"0000005b5555","by":3},"isResend":false}',
-  );
-});
 
 t.test("escapeMarkup: markup and control characters, harmless; other text, the same", async (t) => {
   t.equal(escapeMarkup(`<a href="x" class='y'>&</a>`), "&lt;a href=&quot;x&quot; class=&#39;y&#39;&gt;&amp;&lt;/a&gt;");

@@ -6,11 +6,8 @@ import type { Fact } from "../../../simulator/trace/facts.ts";
 import { createTraceHash } from "../../../simulator/trace/hash.ts";
 import { ALL_SAMPLES, SAMPLE_FACTS } from "../report/sample_facts.ts";
 
-/** Discriminators choose the shape, and are covered by samples of each; advice follows from its code; error text is never hashed. */
-const NOT_HASHED = /(^|\.)(type|on)$|refusal\.(advice|canRetry)$|^error$/;
-
-/** Required where others of the same name are optional. */
-const REQUIRED = /(request\.hash|blocks\.0\.block|dropped\.(hash|refusal)|receipts\.\d+\.hash) absent$/;
+/** The text of an error differs between runtimes. */
+const NOT_HASHED = /^error$/;
 
 function digestOf(facts: Iterable<Fact>): string {
   const hash = createTraceHash();
@@ -21,6 +18,7 @@ function digestOf(facts: Iterable<Fact>): string {
 /** Copies of `value` that differ from it in one leaf each, with the path of the leaf. */
 function* variantsOf(value: unknown, path: string): Generator<readonly [string, unknown]> {
   if (typeof value === "number") yield [path, value + 1];
+  else if (typeof value === "bigint") yield [path, value + 1n];
   else if (typeof value === "boolean") yield [path, !value];
   else if (typeof value === "string") yield [path, `${value.startsWith("a") ? "b" : "a"}${value.slice(1)}`];
   else if (value instanceof Uint8Array) {
@@ -51,14 +49,14 @@ t.test("createTraceHash: one field of one fact changed, another digest", async (
       const before = digestOf([sample]);
       const seen = new Set([before]);
       for (const [path, variant] of variantsOf(sample, "")) {
-        if (NOT_HASHED.test(path) || REQUIRED.test(`${type}.${path}`)) continue;
+        if (NOT_HASHED.test(path)) continue;
         const after = digestOf([variant as Fact]);
         if (seen.has(after)) t.fail(`${type}: ${path} does not count, or equals another change`);
         seen.add(after);
         changed++;
       }
     }
-    t.ok(changed > 0 || type === "halted", `${type}: ${changed} fields`);
+    t.ok(changed > 0, `${type}: ${changed} fields`);
   }
 });
 
@@ -77,15 +75,14 @@ t.test("createTraceHash: times above 2^32 µs, all 53 bits count", async (t) => 
 
 t.test("createTraceHash: the samples, one digest on every runtime", async (t) => {
   const hash = createTraceHash();
-  const ofOneSet = ALL_SAMPLES.filter(({ type }) => type !== "epochBegan" && type !== "pruned");
-  for (const fact of ofOneSet) hash.observe(fact);
-  t.equal(hash.count, ofOneSet.length);
+  for (const fact of ALL_SAMPLES) hash.observe(fact);
+  t.equal(hash.count, ALL_SAMPLES.length);
   t.match(hash.digest, /^[0-9a-f]{32}$/);
   t.equal(hash.digest, hash.digest, "reading it changes nothing");
-  t.equal(hash.digest, "18fc39e3c79e6ddb31046bdb236bfe3e");
+  t.equal(hash.digest, "a73116a08eceaa6a36ed18154b6a43ee");
 });
 
-t.test("createTraceHash: key order of plain data, no difference", async (t) => {
+t.test("SC8: createTraceHash: key order of a fault, no difference", async (t) => {
   const fact = SAMPLE_FACTS.fault[0] as Fact & { readonly type: "fault" };
   const turned = { ...fact, fault: { forMs: fact.fault.forMs ?? 0, action: fact.fault.action, when: fact.fault.when } };
   t.equal(digestOf([turned]), digestOf([fact]));
