@@ -63,8 +63,10 @@ export {
 } from "../modules/lending/client/index.ts";
 export type { CollateralView, LenderView, LoanView, PoolView, PostedView } from "../modules/lending/client/views.ts";
 export type { MarginDeposit } from "../modules/margin/client/accounts.ts";
+export type { ContractHourView, FundingPaymentView, MarginFillView, PastTriggerView } from "../modules/margin/client/history_views.ts";
 export { type MarginClient, margin } from "../modules/margin/client/index.ts";
 export type { MarginOrder, MarginOrderResult, TriggerRequest } from "../modules/margin/client/orders.ts";
+export { type MarginState, type PositionPreview, type PositionTerms, previewPosition } from "../modules/margin/client/preview.ts";
 export type { ProfitTermsView, WithdrawalsView } from "../modules/margin/client/profits.ts";
 export type { BackstopView, MarginNotice, ProvenPosition, RiskView } from "../modules/margin/client/reads.ts";
 export type { ContractTerms, NewContract } from "../modules/margin/client/venue.ts";
@@ -201,6 +203,7 @@ export type {
 export type {
   BookAnswer,
   Candle,
+  CandleInterval,
   CandleSpan,
   Fill,
   FillsPage,
@@ -247,6 +250,8 @@ export {
   verifyReceipt,
   verifySlot,
 } from "./market_proof.ts";
+export type { HistoryQuery } from "./markets/history.ts";
+export type { AgentView, PastOrderView, TradeView, TradingHistory } from "./markets/history_views.ts";
 export type { IcebergProgress, IcebergRequest } from "./markets/iceberg.ts";
 export { type MarketsClient, markets } from "./markets/index.ts";
 export type { OrderRequest, OrderResult } from "./markets/orders.ts";

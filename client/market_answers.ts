@@ -52,7 +52,9 @@ export type ListedMarket = MarketList["markets"][number];
 export type BookAnswer = Omit<Infer<typeof book>, "shard"> & { readonly shard?: number | undefined };
 export type TickerAnswer = Infer<typeof tickerRoute.response>;
 export type Candle = Infer<typeof candles>["candles"][number];
-export type CandleSpan = InputOf<typeof candlesRoute>["span"];
+export type CandleInterval = InputOf<typeof candlesRoute>["span"];
+/** The intervals that a node stores. It computes the others from these. */
+export type CandleSpan = Exclude<CandleInterval, "5m" | "15m" | "4h">;
 /** The status of an order, also after its end. `height` and `index` name its last event, which `marketEvent` proves. */
 export type OrderStatus = Infer<typeof orderStatus>;
 /** The newest trades first. Pass `next` as `before` for the next page; it is undefined on the last one. */

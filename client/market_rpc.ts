@@ -10,7 +10,7 @@ import {
   type BookAnswer,
   bookOf,
   type Candle,
-  type CandleSpan,
+  type CandleInterval,
   candlesOf,
   type Fill,
   type FillsPage,
@@ -41,7 +41,7 @@ export interface MarketRpc {
   candles(
     query: {
       readonly market: number;
-      readonly span: CandleSpan;
+      readonly span: CandleInterval;
       readonly beforeMs?: number | undefined;
       readonly count?: number | undefined;
     },

@@ -3,20 +3,21 @@
 
 import type { MarketState, Side } from "../../types/markets/markets.ts";
 import { type AssetInfo, findMarket, findTradedAsset } from "../catalog.ts";
-import type { CandleSpan } from "../market_answers.ts";
+import type { CandleInterval } from "../market_answers.ts";
 import type { OrderPreview } from "../market_preview.ts";
 import type { ClientExtension } from "../modules/client.ts";
 import type { OperationOptions, ProvableReceipt, Receipt } from "../modules/interface.ts";
 import { totalHoldingsOf } from "../shards/holdings.ts";
 import { type MarketName, MarketsContext, type OfSubaccount, orUndefined } from "./context.ts";
 import { type DepthOptions, followDepth } from "./depth.ts";
+import { historyClientOf, type MarketsHistoryClient } from "./history.ts";
 import { type IcebergProgress, type IcebergRequest, runIceberg } from "./iceberg.ts";
 import * as orders from "./orders.ts";
 import { type QuoteRequest, type QuoteResult, quote } from "./quotes.ts";
 import * as venue from "./venue.ts";
 import * as views from "./views.ts";
 
-export interface MarketsClient {
+export interface MarketsClient extends MarketsHistoryClient {
   /** All markets with their terms and best prices. */
   list(): Promise<readonly views.MarketView[]>;
   /** `depth` is the number of prices on each side; default: 20. */
@@ -27,7 +28,7 @@ export interface MarketsClient {
   /** The latest candles, the oldest first. `span` defaults to "1m". An interval without a trade has no candle. */
   candles(
     market: MarketName,
-    options?: { readonly span?: CandleSpan | undefined; readonly count?: number | undefined; readonly beforeMs?: number | undefined },
+    options?: { readonly span?: CandleInterval | undefined; readonly count?: number | undefined; readonly beforeMs?: number | undefined },
   ): Promise<readonly views.CandleView[]>;
 
   /** The cost and the fees of an order. It sends nothing, and throws what `buy` or `sell` would throw for its price or size. */
@@ -81,6 +82,7 @@ export const markets: ClientExtension<"markets", MarketsClient> = {
     return {
       ...marketReadsOf(context),
       ...accountReadsOf(context),
+      ...historyClientOf(context),
       preview: (order) => orders.preview(context, order),
       buy: (order) => orders.placeDecimalOrder(context, "buy", order),
       sell: (order) => orders.placeDecimalOrder(context, "sell", order),

@@ -62,6 +62,10 @@ export interface TickerView
   /** Such as "-0.57". */
   readonly changePercent: string | undefined;
   readonly volume: string;
+  /** The volume in the quote asset. Undefined for a day after a node is upgraded from release 0.3.0. */
+  readonly value: string | undefined;
+  /** Only if the node may lack trades of the 24 hours: the time from which it has all. */
+  readonly knownFromMs?: number;
   readonly trades: number;
   readonly height: number;
   readonly timeMs: number;
@@ -164,7 +168,7 @@ export function bookViewOf(market: MarketInfo, { height, timeMs, bids, asks }: B
 }
 
 export function tickerViewOf(market: MarketInfo, ticker: TickerAnswer): TickerView {
-  const { open, change, trades, height, timeMs } = ticker;
+  const { open, change, value, trades, height, timeMs, fromMs, knownFromMs = 0 } = ticker;
   const hundredths = open === null || open === 0 || change === null ? undefined : BigInt(Math.round((10_000 * change) / open));
   return {
     ...nameOf(market),
@@ -177,6 +181,8 @@ export function tickerViewOf(market: MarketInfo, ticker: TickerAnswer): TickerVi
     change: priceIn(market, change),
     changePercent: hundredths === undefined ? undefined : formatSteps(hundredths, stepOfDecimals(2)),
     volume: formatSize(market, ticker.volume),
+    value: value === undefined ? undefined : formatGrains(market.quote, value * BigInt(market.tickValue)),
+    ...(knownFromMs > fromMs ? { knownFromMs } : {}),
     trades,
     height,
     timeMs,

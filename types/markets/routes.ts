@@ -49,10 +49,11 @@ const fee = signed.describe("in grains of the quote asset; negative: a rebate");
 const side = t.literal("buy", "sell");
 const state = t.literal(...(Object.keys(MARKET_STATES) as MarketState[]));
 const why = t.literal(...(Object.keys(GONE_REASONS) as GoneReason[]));
-const span = t.literal("1s", "1m", "1h", "1d");
+const span = t.literal("1s", "1m", "5m", "15m", "1h", "4h", "1d");
 const tillMs = wholeMs.describe("when it expires, in ms since 1970; 0: never");
 const place = count.describe("in the queue: at one price the lower one trades first");
 const stateTimeMs = wholeMs.describe("the time of the block at `height`, in ms since 1970");
+const knownFromMs = t.optional(wholeMs).describe("this node may lack trades before this time; left out: it lacks none");
 const toHeight = height.describe("the last height that is indexed");
 
 const auction = t
@@ -173,6 +174,7 @@ export const tickerRoute = defineRoute({
       value: t.optional(t.u128).describe("their sum of ticks · lots; left out for a day after a node is upgraded from release 0.3.0"),
       trades: count,
       conditions,
+      knownFromMs,
     })
     .named("Ticker"),
   errors: NO_HISTORY,
@@ -186,7 +188,10 @@ export const candlesRoute = defineRoute({
   summary: "The latest candles, the newest last. A span without a trade has none",
   parameters: {
     market: marketParameter,
-    span: parameter(span.describe("the duration of one candle"), { default: "1m", error: "span must be one of 1s, 1m, 1h, 1d" }),
+    span: parameter(span.describe("the duration of one candle"), {
+      default: "1m",
+      error: "span must be one of 1s, 1m, 5m, 15m, 1h, 4h, 1d",
+    }),
     before: parameter(t.integer(0, HEIGHT_MAX).describe("only candles before this time, in ms since 1970"), {
       isOptional: true,
       error: "before must be a time in ms",
@@ -194,7 +199,7 @@ export const candlesRoute = defineRoute({
     count: pageSize(CANDLES_MAX, 100),
   },
   advice: "for example /v1/markets/1/candles?span=1m&count=60",
-  response: t.object({ market, span, candles: t.list(candle, LIST_MAX) }),
+  response: t.object({ market, span, candles: t.list(candle, LIST_MAX), knownFromMs }),
   errors: NO_HISTORY,
 });
 
@@ -275,7 +280,8 @@ const holding = t.object({
   volumeBefore: count.describe("grains traded in the 30 days before"),
 });
 const placedMs = t.nullable(wholeMs).describe("when it entered the book, in ms since 1970; null: before this node's history");
-const openOrder = t.object({ market, id: count, side, price: ticks, size: lots, tillMs, place, placedMs });
+const flags = { isPostOnly: t.optional(t.bool), isReduceOnly: t.optional(t.bool) };
+const openOrder = t.object({ market, id: count, side, price: ticks, size: lots, tillMs, place, placedMs, ...flags });
 
 export const subaccountRoute = defineRoute({
   method: "GET",

@@ -13,6 +13,7 @@ import type { margin as api } from "../api.ts";
 import type { MarginDeposit, MarginMode, MarginRequest, Moved } from "./accounts.ts";
 import * as accounts from "./accounts.ts";
 import { MarginContext, type OfAnyAccount } from "./context.ts";
+import { type MarginHistoryClient, marginHistoryClientOf } from "./history.ts";
 import * as orders from "./orders.ts";
 import { type ProfitsClient, profitsClientOf } from "./profits.ts";
 import * as reads from "./reads.ts";
@@ -20,7 +21,7 @@ import { type ContractsClient, contractsClientOf } from "./venue.ts";
 import { type AccountAtRisk, type ContractView, contractViewOf, type HealthView, type PositionView, type TriggerView } from "./views.ts";
 
 /** A contract is named by its symbol, such as "BTC-PERP", or by its market's number. `subaccount` defaults to 1 everywhere. */
-export interface MarginClient extends ContractsClient, ProfitsClient {
+export interface MarginClient extends ContractsClient, ProfitsClient, MarginHistoryClient {
   /** All perpetuals with their marks, rates, open interest and funds. `client.markets` has their books, tickers and candles. */
   contracts(): Promise<readonly ContractView[]>;
   contract(market: MarketName): Promise<ContractView>;
@@ -87,6 +88,7 @@ export const margin: ClientExtension<"margin", MarginClient> = {
     return {
       ...contractsClientOf(context),
       ...profitsClientOf(context),
+      ...marginHistoryClientOf(context),
       contracts: () => reads.contracts(context),
       contract: (name) => context.contract(name).then(({ market, stored }) => contractViewOf(market, stored)),
       deposit: (request) => accounts.deposit(context, request),

@@ -20,6 +20,7 @@ import {
 import type { InputOf, Route } from "../../../types/rpc/route.ts";
 import { parseEventPosition } from "../../../types/rpc/values.ts";
 import { HUB } from "../../../types/shards/limits.ts";
+import { candlesOf } from "./candles.ts";
 import { contractTermsOf, seriesTermsOf } from "./contract_terms.ts";
 import { fillJson } from "./event_json.ts";
 import type { CurrentMarkets, MarketsService } from "./service.ts";
@@ -75,7 +76,7 @@ function routesOfMarkets(view: MarketsView): readonly ServedRoute[] {
       return {
         market,
         span,
-        candles: history.candles({ market, span, beforeMs: before, count }).map(({ market: _, ...candle }) => candle),
+        candles: candlesOf(history, { market, span, beforeMs: before, count }).map(({ market: _, ...candle }) => candle),
       };
     }),
     serveMarkets(latestFillsRoute, ({ market, from }, { reader, history }, toHeight) => {

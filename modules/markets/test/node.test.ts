@@ -75,7 +75,7 @@ t.test("GET /v1/markets, book, candles: terms, prices and trades", async (t) => 
   t.match((await call(app, `/v1/markets/${MARKET}/fills?from=${(fills[0]?.height ?? 0) + 1}`)).body, { toHeight: 5, fills: { length: 0 } });
   for (const what of ["book", "candles", "fills"])
     isFailure(t, await call(app, `/v1/markets/9/${what}`), { status: 404, code: "notFound" });
-  isFailure(t, await call(app, "/v1/markets/1/candles?span=2m"), { status: 400, code: "badRequest", message: /1s, 1m, 1h, 1d/ });
+  isFailure(t, await call(app, "/v1/markets/1/candles?span=2m"), { status: 400, code: "badRequest", message: /1s, 1m, 5m, 15m, 1h, 4h, 1d/ });
   isFailure(t, await call(appOf(), "/v1/markets"), { status: 404, code: "notFound", message: /no markets/ });
   isFailure(t, await call(appOf({ services: node.services({ history: undefined }) }), `/v1/accounts/${ALICE}/fills`), {
     ...{ status: 404, code: "notFound", message: /keeps no history/ },
