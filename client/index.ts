@@ -45,6 +45,12 @@ export {
   type NewChannel,
   openBrowserChannelStore,
 } from "../modules/channels/client/index.ts";
+export type { CustodyTerms } from "../modules/custody/client/context.ts";
+export type { WithdrawalReceipt, WithdrawalRequest } from "../modules/custody/client/customer.ts";
+export type { DepositPage, DepositView, WithdrawalPage, WithdrawalView } from "../modules/custody/client/history.ts";
+export { type CustodyClient, custody } from "../modules/custody/client/index.ts";
+export type { CustodyStatus, OpenWithdrawal, WithdrawalSignatures } from "../modules/custody/client/reads.ts";
+export type { LogReport, WitnessOutcome } from "../modules/custody/client/witness.ts";
 export { type GuardLimits, type GuardReceipt, type GuardsClient, guards, type ProtectionTerms } from "../modules/guards/client/index.ts";
 export type { GuardStatus, GuardsOverview, PauseView, ProtectionView } from "../modules/guards/client/views.ts";
 export type { HiddenAccountView, HiddenMove } from "../modules/hidden/client/accounts.ts";

@@ -10,6 +10,7 @@ import type { LedgerState } from "../ledger_state.ts";
 import type { Dispatch } from "../modules/dispatch.ts";
 import { hostingAccessOf } from "../modules/hosting_access.ts";
 import type { Migration, ModuleState } from "../modules/interface.ts";
+import { issuingAccessOf } from "../modules/issuing_access.ts";
 import { kernelAccessOf } from "../modules/kernel_access.ts";
 import { instantiate, type ModuleInstance } from "../modules/module_instance.ts";
 import { tableReaderOf } from "../modules/module_table.ts";
@@ -158,6 +159,7 @@ function servicesOf(
   if (archive !== undefined) entries.push(["kernel", kernelAccessOf(archive, parts)]);
   if (knownOf(planned, state).recordsMovements === true) entries.push(["watching", watchAccessOf(state)]);
   if (knownOf(planned, state).hostsPrograms === true) entries.push(["hosting", hostingAccessOf(api, parts)]);
+  if (knownOf(planned, state).issuesAsset === true) entries.push(["issuing", issuingAccessOf(api.id, parts)]);
   return Object.fromEntries(entries) as Record<string, unknown>;
 }
 

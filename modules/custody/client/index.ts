@@ -1,0 +1,64 @@
+/** `createClient(…).use(custody)`: this chain's side of deposits from an EVM chain and withdrawals to it. The methods throw ClientError. */
+
+import "../../../client/codecs.ts";
+
+import type { ClientExtension } from "../../../client/modules/client.ts";
+import type { OperationOptions, ReadOptions, Receipt } from "../../../client/modules/interface.ts";
+import { custody as api, type CustodyLog } from "../api.ts";
+import type { CustodyTerms } from "./context.ts";
+import { retry, type WithdrawalReceipt, type WithdrawalRequest, withdraw } from "./customer.ts";
+import { type DepositPage, deposits, type HistoryOptions, type WithdrawalPage, withdrawals } from "./history.ts";
+import * as reads from "./reads.ts";
+import { type LogReport, type PostedSignature, report, sign, type WitnessOptions, type WitnessOutcome } from "./witness.ts";
+
+export interface CustodyClient {
+  /** The contract, its chain, the fee and the witnesses. Proven, so that no node can send a deposit to another contract. */
+  terms(options?: ReadOptions): Promise<CustodyTerms>;
+  /** The terms, the log and the books at one height, as one node reports them. */
+  status(options?: ReadOptions): Promise<reads.CustodyStatus>;
+  /** Burns the amount, pays the fee beside it, and leaves a record for the witnesses to sign. */
+  withdraw(request: WithdrawalRequest, options?: OperationOptions): Promise<WithdrawalReceipt>;
+  /** Credits what waits for an account, by default the client's. Anybody may send it. */
+  retry(options?: OperationOptions & { readonly account?: string | undefined }): Promise<Receipt>;
+  /** An account's deposits with their stages, as one node reports them. */
+  deposits(options?: HistoryOptions): Promise<DepositPage>;
+  /** An account's withdrawals with their stages, as one node reports them. */
+  withdrawals(options?: HistoryOptions): Promise<WithdrawalPage>;
+  /** An unpaid withdrawal with its signatures, as one node reports it. */
+  withdrawal(id: string, options?: ReadOptions): Promise<reads.WithdrawalSignatures | undefined>;
+  /** Yields all unpaid withdrawals in the order of their ids, or only those that a witness has not signed. They are one node's word. */
+  open(options?: ReadOptions & { readonly unsignedBy?: string | undefined }): AsyncGenerator<reads.WithdrawalSignatures, void, undefined>;
+  /** The record of an unpaid withdrawal, or undefined if it is proven absent. Check `timeMs`: a node that is behind proves an old state. */
+  proveWithdrawal(id: string, options?: ReadOptions): Promise<reads.ProvenAt<reads.OpenWithdrawal | undefined>>;
+  /** The log's count and hash, and the books in smallest units. */
+  proveLog(options?: ReadOptions): Promise<reads.ProvenAt<CustodyLog>>;
+  /** The module's hash after this entry, as one node reports it. Undefined for 0, and for entries that it has not applied or not kept. */
+  logHashAt(count: number, options?: ReadOptions): Promise<string | undefined>;
+  /** For a witness: votes on up to 32 entries. Its first vote on an entry is free, and needs no account. */
+  report(report: LogReport, options?: WitnessOptions): Promise<WitnessOutcome>;
+  /** For a witness: posts its EIP-712 signature of a withdrawal. The first one is free. */
+  sign(signature: PostedSignature, options?: WitnessOptions): Promise<WitnessOutcome>;
+}
+
+/** The extension for deposits from an EVM chain and withdrawals to it: `createClient(options).use(custody)`. */
+export const custody: ClientExtension<"custody", CustodyClient> = {
+  name: "custody",
+  extend(client, session) {
+    const context = { client, session, raw: client.use(api).custody };
+    return {
+      terms: (options) => reads.proveTerms(context, options),
+      status: (options) => reads.status(context, options),
+      withdraw: (request, options) => withdraw(context, request, options),
+      retry: (options) => retry(context, options),
+      deposits: (options) => deposits(context, options),
+      withdrawals: (options) => withdrawals(context, options),
+      withdrawal: (id, options) => reads.withdrawal(context, id, options),
+      open: (options) => reads.open(context, options),
+      proveWithdrawal: (id, options) => reads.proveWithdrawal(context, id, options),
+      proveLog: (options) => reads.proveLog(context, options),
+      logHashAt: (count, options) => reads.logHashAt(context, count, options),
+      report: (given, options) => report(context, given, options),
+      sign: (given, options) => sign(context, given, options),
+    };
+  },
+};

@@ -1,0 +1,125 @@
+/** The state of custody: as one node reports it, and proven. */
+
+import type { AmountView } from "../../../client/modules/amounts.ts";
+import { inputError, orThrow } from "../../../client/modules/errors.ts";
+import type { ReadOptions } from "../../../client/modules/interface.ts";
+import { idOf } from "../../../client/modules/session.ts";
+import { toHex } from "../../../types/bytes.ts";
+import { type AccountId, type Height, ZERO_HASH } from "../../../types/ids.ts";
+import type { CustodyLog, SignedRecord, WithdrawalRecord } from "../api.ts";
+import type { LogHead } from "../wire/log.ts";
+import { addressOf, decodeWitnesses, type EvmAddress, NOBODY, type Witness } from "../wire/terms.ts";
+import type { SignedWithdrawal } from "../wire/typed_data.ts";
+import { amountOf, type CustodyContext, type CustodyTerms, hashOf, required, stateOf, termsOf, UNREAD } from "./context.ts";
+
+type Sum = "deposited" | "paid" | "supply" | "waiting" | "unpaid" | "deficit" | "liabilities";
+
+/** `liabilities` = `supply` + `waiting` + `unpaid`, which the contract must cover. `deficit` is the part of it that no entry of the log
+ *  backs: credits that a repair has undone, and payments without a record. */
+export interface CustodyStatus extends CustodyTerms, LogHead, Readonly<Record<Sum, AmountView>> {
+  readonly height: Height;
+  readonly timeMs: number;
+  /** `reported` is the highest entry on which the witness has voted in this round. */
+  readonly witnesses: readonly (Witness & { readonly reported: number })[];
+  readonly round: number;
+  readonly repairs: number;
+  /** How many entries have raised an alarm. The events `alarm` say why. */
+  readonly alarms: number;
+  /** How many withdrawals are unpaid. */
+  readonly openCount: number;
+}
+
+/** An unpaid withdrawal. Its amount is in smallest units. */
+export interface OpenWithdrawal extends SignedWithdrawal {
+  readonly number: number;
+  readonly account: AccountId;
+  readonly timeMs: number;
+}
+
+export interface WithdrawalSignatures extends OpenWithdrawal {
+  readonly round: number;
+  /** As the witnesses have posted them. The chain has not checked them. */
+  readonly signatures: readonly { readonly witness: AccountId; readonly address: EvmAddress; readonly signature: `0x${string}` }[];
+}
+
+/** A value of the state after the block `height`. `timeMs` is the time of the certified header that names this state. */
+export interface ProvenAt<Value> {
+  readonly value: Value;
+  readonly height: Height;
+  readonly timeMs: number;
+}
+
+export async function status(context: CustodyContext, options?: ReadOptions): Promise<CustodyStatus> {
+  const state = await stateOf(context, options);
+  const { height, timeMs, count, logHash, round, repairs, alarms, openCount, supply, waiting, unpaid } = state;
+  const witnesses = state.witnesses.map((each) => ({ ...each, address: addressOf(each.address) }));
+  const terms = await termsOf(context, state, witnesses);
+  const sums = {
+    deposited: amountOf(terms, state.deposited),
+    paid: amountOf(terms, state.paid),
+    supply: amountOf(terms, supply),
+    waiting: amountOf(terms, waiting),
+    unpaid: amountOf(terms, unpaid),
+    liabilities: amountOf(terms, supply + waiting + unpaid),
+    deficit: amountOf(terms, state.owed + state.unmatched),
+  };
+  return { ...terms, witnesses, height, timeMs, count, logHash, round, repairs, alarms, openCount, ...sums };
+}
+
+export async function proveTerms(context: CustodyContext, options?: ReadOptions): Promise<CustodyTerms> {
+  const stored = required(orThrow(await context.raw.terms.prove({}, options), UNREAD).value);
+  return termsOf(context, stored, required(decodeWitnesses(stored.witnesses)));
+}
+
+export async function proveLog({ raw }: CustodyContext, options?: ReadOptions): Promise<ProvenAt<CustodyLog>> {
+  const { value, height, header } = orThrow(await raw.log.prove({}, options), UNREAD);
+  return { value: required(value), height, timeMs: header.timeMs };
+}
+
+export async function proveWithdrawal(
+  { raw }: CustodyContext,
+  given: string,
+  options?: ReadOptions,
+): Promise<ProvenAt<OpenWithdrawal | undefined>> {
+  const id = hashOf(given, "id");
+  const { value, height, header } = orThrow(await raw.withdrawals.prove({ id }, options), UNREAD);
+  return { value: value && recordOf({ id, ...value }), height, timeMs: header.timeMs };
+}
+
+export async function withdrawal({ raw }: CustodyContext, id: string, options?: ReadOptions): Promise<WithdrawalSignatures | undefined> {
+  const { value } = orThrow(await raw.withdrawal({ id: hashOf(id, "id") }, options), UNREAD);
+  return value && signaturesOf(value, value.round);
+}
+
+export async function* open(
+  { raw }: CustodyContext,
+  { unsignedBy: given, ...options }: ReadOptions & { readonly unsignedBy?: string | undefined } = {},
+): AsyncGenerator<WithdrawalSignatures, void, undefined> {
+  const unsignedBy = given === undefined ? NOBODY : idOf(given, "unsignedBy");
+  for (let from: string = ZERO_HASH; ; ) {
+    const { value } = orThrow(await raw.open({ from, unsignedBy }, options), UNREAD);
+    if (value === undefined) throw inputError(`${unsignedBy} is no witness. An upgrade plan sets the list.`);
+    for (const record of value.withdrawals) yield signaturesOf(record, value.round);
+    // A cursor that does not advance would never end.
+    if (value.next === null || value.next <= from) return;
+    from = value.next;
+  }
+}
+
+export async function logHashAt({ raw }: CustodyContext, count: number, options?: ReadOptions): Promise<string | undefined> {
+  return orThrow(await raw.entries.get({ entry: count }, options), UNREAD).value?.logHash;
+}
+
+function recordOf({ id, number, account, to, amount, count, logHash, timeMs }: WithdrawalRecord & { readonly id: string }): OpenWithdrawal {
+  return { id, number, account, to: addressOf(to), amount, count, logHash, timeMs };
+}
+
+const signaturesOf = (record: SignedRecord, round: number): WithdrawalSignatures => ({
+  ...recordOf(record),
+  round,
+  signatures: record.signatures.map(({ witness, address, signature }) => ({
+    witness,
+    address: addressOf(address),
+    signature: `0x${toHex(signature)}`,
+  })),
+});

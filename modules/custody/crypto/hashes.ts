@@ -1,0 +1,26 @@
+/** CU1: the running hash of the log. CU6: the id of a withdrawal. */
+
+import { sha256 } from "../../../crypto/hashes.ts";
+import { asciiBytes, concatBytes, fromHex, toHex } from "../../../types/bytes.ts";
+import { encodeEntries, type LogEntry, uint256Of } from "../wire/log.ts";
+import { addressBytesOf } from "../wire/terms.ts";
+import type { Deployment } from "../wire/typed_data.ts";
+
+const ID_PREFIX = asciiBytes("sealstone custody withdrawal");
+
+/** The hash of the empty log. */
+export const firstLogHashOf = ({ evmChainId, contract }: Deployment): string =>
+  toHex(sha256(concatBytes([uint256Of(BigInt(evmChainId)), addressBytesOf(contract)])));
+
+export const nextLogHashOf = (logHash: string, entry: LogEntry): string =>
+  toHex(sha256(concatBytes([fromHex(logHash), encodeEntries([entry])])));
+
+/** The hash after each of the entries, which follow a log with the hash `logHash`. */
+export function logHashesOf(logHash: string, entries: readonly LogEntry[]): readonly string[] {
+  const hashes: string[] = [];
+  for (const entry of entries) hashes.push(nextLogHashOf(hashes.at(-1) ?? logHash, entry));
+  return hashes;
+}
+
+export const withdrawalIdOf = (chainId: string, number: number): string =>
+  toHex(sha256(concatBytes([ID_PREFIX, fromHex(chainId), uint256Of(BigInt(number))])));

@@ -1,0 +1,54 @@
+/** The handlers of custody. CU5: rent evicts neither a witness nor the account that gets the fees. */
+
+import { decoded, type Handlers, implement, type ModuleState } from "../../../ledger/modules/interface.ts";
+import type { Pins } from "../../../ledger/modules/kernel_access.ts";
+import { idText, idWords } from "../../../ledger/tables/record_layout.ts";
+import type { AccountId } from "../../../types/ids.ts";
+import { custody } from "../api.ts";
+import { findParametersError } from "../wire/parameters.ts";
+import { decodeWitnesses } from "../wire/terms.ts";
+import { activate } from "./activation.ts";
+import { booksOf, type CustodyContext, type KernelContext } from "./context.ts";
+import { credit, dueTo } from "./credits.ts";
+import { queriesOf } from "./queries.ts";
+import { freeReport, report } from "./reports.ts";
+import { freeSignature, sign, withdraw } from "./withdrawals.ts";
+
+export const state: ModuleState = { ...implement(custody, create), issuesAsset: true };
+
+function create(kernel: KernelContext): Handlers<typeof custody> {
+  const { parameters, bank } = kernel;
+  const error = findParametersError(parameters);
+  if (error !== undefined) throw new TypeError(error);
+  if (parameters.feeAccount === bank.account) throw new TypeError('"feeAccount" must not be the account of the module itself');
+  const context: CustodyContext = { ...kernel, witnesses: decodeWitnesses(parameters.witnesses) ?? [] };
+  return {
+    // At revision 0 this bounds a report, as its gas does from revision 1 on.
+    work: { operation: 8_192 },
+    activate: () => activate(context),
+    operations: {
+      report: decoded(context, "report", (input) => report(context, input)),
+      sign: decoded(context, "sign", (input) => sign(context, input)),
+      withdraw: decoded(context, "withdraw", (input) => withdraw(context, input)),
+      retry: decoded(context, "retry", ({ account }) => retry(context, account)),
+    },
+    free: { report: (input) => freeReport(context, input), sign: (input) => freeSignature(context, input) },
+    queries: queriesOf(context),
+    callbacks: { pins: pinsOf([parameters.feeAccount, ...context.witnesses.map(({ account }) => account)]) },
+    funds: { liabilities: () => [{ asset: parameters.asset, amount: -booksOf(context).issued }] },
+  };
+}
+
+function retry(context: CustodyContext, account: AccountId): "ok" | "nothingWaiting" | "stillWaiting" {
+  if (dueTo(context, account) <= 0n) return "nothingWaiting";
+  const books = booksOf(context);
+  if (!credit(context, books, account, 0n)) return "stillWaiting";
+  context.tables.log.put({}, books);
+  return "ok";
+}
+
+function pinsOf(accounts: readonly AccountId[]): Pins {
+  // Few ids begin like a pinned one, and only those become text.
+  const firstWords = new Set(accounts.map((account) => idWords(account)[0]));
+  return { isOwnerPinned: (words, at) => firstWords.has(words[at]) && accounts.includes(idText<AccountId>(words, at)) };
+}

@@ -1,0 +1,50 @@
+/** The queries of custody. Each reads a bounded number of rows. */
+
+import type { Handlers } from "../../../ledger/modules/interface.ts";
+import type { custody, SignedRecord } from "../api.ts";
+import { addressBytesOf, NOBODY, OPEN_LISTED_MAX, OPEN_SCANNED_MAX } from "../wire/terms.ts";
+import { booksOf, type CustodyContext, positionOf } from "./context.ts";
+import { signatureAt, withSignatures } from "./withdrawals.ts";
+
+const PAGE_ROWS = 128;
+
+export function queriesOf(context: CustodyContext): Handlers<typeof custody>["queries"] {
+  const { tables, parameters, bank, block } = context;
+  const { repair: _, repairCount: __, repairHash: ___, ...terms } = parameters;
+  return {
+    status: () => ({
+      timeMs: block.timeMs,
+      ...terms,
+      witnesses: context.witnesses.map(({ account, address }) => ({
+        account,
+        address: addressBytesOf(address),
+        reported: tables.votes.get({ witness: account })?.highest ?? 0,
+      })),
+      ...booksOf(context),
+      supply: bank.supplyOf(parameters.asset),
+      openCount: tables.withdrawals.count,
+    }),
+    withdrawal({ id }) {
+      const record = tables.withdrawals.get({ id });
+      const { round } = booksOf(context);
+      return record && { round, ...withSignatures(context, { id, ...record }, round) };
+    },
+    open({ from, unsignedBy }) {
+      const { round } = booksOf(context);
+      const position = positionOf(context, unsignedBy);
+      if (unsignedBy !== NOBODY && position < 0) return undefined;
+      const withdrawals: SignedRecord[] = [];
+      let [scanned, cursor]: [number, string | undefined] = [0, undefined];
+      do {
+        const page = tables.withdrawals.list({ limit: PAGE_ROWS, from: { id: from }, cursor });
+        for (const { key, value } of page.entries) {
+          if (withdrawals.length === OPEN_LISTED_MAX || scanned++ === OPEN_SCANNED_MAX) return { round, withdrawals, next: key.id };
+          const isSigned = position >= 0 && signatureAt(context, { number: value.number, position }, round) !== undefined;
+          if (!isSigned) withdrawals.push(withSignatures(context, { ...key, ...value }, round));
+        }
+        cursor = page.cursor;
+      } while (cursor !== undefined);
+      return { round, withdrawals, next: null };
+    },
+  };
+}

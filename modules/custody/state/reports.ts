@@ -1,0 +1,71 @@
+/** CU3: reports and their votes. A report replaces its witness's votes and starts at or before the module's count. So the report that
+ *  completes a quorum always carries the entry, and only hashes are stored. */
+
+import type { ValuesOf } from "../../../ledger/modules/interface.ts";
+import { fromHex } from "../../../types/bytes.ts";
+import type { custody } from "../api.ts";
+import { logHashesOf } from "../crypto/hashes.ts";
+import { decodeEntries, type LogEntry } from "../wire/log.ts";
+import { quorumOf } from "../wire/terms.ts";
+import { reportSequenceOf, voteOn } from "../wire/votes.ts";
+import { type Books, booksOf, type CustodyContext, positionOf } from "./context.ts";
+import { applyEntry } from "./entries.ts";
+
+type Report = ValuesOf<typeof custody.operations.report>;
+type ReportError = "notWitness" | "badEntries" | "reportAhead" | "logMismatch" | "nothingNew";
+
+/** The part of a report beyond the module's count. */
+interface Ballot {
+  readonly books: Books;
+  readonly entries: readonly LogEntry[];
+  readonly hashes: readonly string[];
+  /** The highest entry on which the witness had voted before. */
+  readonly highest: number;
+}
+
+const HASH_WORK = 8;
+
+export function report(context: CustodyContext, input: Report): "ok" | ReportError {
+  const ballot = ballotOf(context, input);
+  if (typeof ballot === "string") return ballot;
+  const { tables, sender, witnesses } = context;
+  const { books, entries, hashes } = ballot;
+  const highest = Math.max(ballot.highest, books.count + entries.length);
+  tables.votes.put({ witness: sender.id }, { count: books.count, highest, hashes: fromHex(hashes.join("")) });
+  const votes = witnesses.map(({ account }) => tables.votes.get({ witness: account }));
+  for (const [index, entry] of entries.entries()) {
+    const hash = hashes[index] as string;
+    context.work.charge(witnesses.length);
+    if (votes.filter((each) => voteOn(each, books.count + 1) === hash).length < quorumOf(witnesses.length)) break;
+    applyEntry(context, books, entry, hash);
+  }
+  tables.log.put({}, books);
+  return "ok";
+}
+
+/** CU5: a report is free if it will succeed and holds a first vote. So a witness has at most one free report for each entry. */
+export function freeReport(context: CustodyContext, input: Report): number | undefined {
+  const ballot = ballotOf(context, input);
+  if (typeof ballot === "string") return undefined;
+  const last = ballot.books.count + ballot.entries.length;
+  return last > ballot.highest ? reportSequenceOf(last) : undefined;
+}
+
+function ballotOf(context: CustodyContext, { count, logHash, entries: bytes }: Report): Ballot | ReportError {
+  const witness = context.sender.id;
+  if (positionOf(context, witness) < 0) return "notWitness";
+  const all = decodeEntries(bytes);
+  if (all === undefined) return "badEntries";
+  const books = booksOf(context);
+  const applied = books.count - count;
+  if (applied < 0) return "reportAhead";
+  if (applied >= all.length) return "nothingNew";
+  context.work.charge(HASH_WORK * all.length);
+  const chain = [logHash, ...logHashesOf(logHash, all)];
+  if (chain[applied] !== books.logHash) return "logMismatch";
+  const hashes = chain.slice(applied + 1);
+  const own = context.tables.votes.get({ witness });
+  // The last hash covers all entries before it.
+  if (voteOn(own, books.count + hashes.length) === hashes.at(-1)) return "nothingNew";
+  return { books, entries: all.slice(applied), hashes, highest: own?.highest ?? 0 };
+}
