@@ -4,7 +4,15 @@ import process from "node:process";
 import tab from "@bomb.sh/tab/commander";
 import { Command, CommanderError, Option } from "commander";
 import { MODULES } from "../modules/index.ts";
-import { type EarlierNames, type Ending, loadCommands, type ModuleCommands, withCurrentName } from "../node/cli/commands.ts";
+import {
+  addTable,
+  type EarlierNames,
+  type Ending,
+  examplesOf,
+  loadCommands,
+  type ModuleCommands,
+  withCurrentName,
+} from "../node/cli/commands.ts";
 import { findNode } from "../node/cli/node_option.ts";
 import { EXIT_CODES } from "../node/command/failure.ts";
 import { HELP_GROUPS } from "../node/command/help_groups.ts";
@@ -72,10 +80,13 @@ export function createProgram(ending: Ending, options: readonly OptionTable[], m
   for (const add of [addKeys, addBalance, addFaucet]) add(account);
   for (const add of [addInit, addPay, addModule, addQuery, addWatch, addUpgrade, addWhy, addCheckpoint, addStore, addInstall])
     add(program, ending);
-  for (const { add } of modules) add?.(program, ending);
+  for (const { table = {}, add } of modules) {
+    addTable(program, table, ending);
+    add?.(program, ending);
+  }
   addFix(program, ending);
   program.commandsGroup(HELP_GROUPS.application).helpCommand("help [command]", "show the help of a command");
-  addWhatAllHave(program, Object.assign({}, EXAMPLES, ...modules.map(({ examples }) => examples)));
+  addWhatAllHave(program, Object.assign({}, EXAMPLES, ...modules.map(examplesOf)));
   program.addHelpText("after", `\nThe manual: ${manualPath("index.md")}.`);
   // In a shell's start file: source <(sealstone complete bash).
   tab(program);

@@ -15,13 +15,16 @@ export interface TrustChoice extends NodeChoice {
   readonly checkpoint?: string | undefined;
 }
 
+export const CHAIN_OPTION = ["--chain <id>", "refuse any other chain (default: trust the chain id that the node reports)"] as const;
+export const CHECKPOINT_OPTION = [
+  "--checkpoint <epoch:hash[:timeMs]>",
+  'a validator set that you trust, or "genesis"; needed with --chain if the set can change and the chain is older than ten days',
+] as const;
+
 export const withTrustOptions = (command: Command): Command =>
   command
-    .option("--chain <id>", "refuse any other chain (default: trust the chain id that the node reports)")
-    .option(
-      "--checkpoint <epoch:hash[:timeMs]>",
-      'a validator set that you trust, or "genesis"; needed with --chain if the set can change and the chain is older than ten days',
-    )
+    .option(...CHAIN_OPTION)
+    .option(...CHECKPOINT_OPTION)
     .addOption(nodeOption());
 
 /** `others` are further nodes of the same chain. */

@@ -17,9 +17,32 @@ export type Subcommand = (args: readonly string[]) => Promise<number>;
  *  its subcommands too. */
 export type EarlierNames = Readonly<Record<string, string>>;
 
+export interface CommandHelp {
+  readonly about: string;
+  /** The end of `--help`, each without `sealstone`. A command needs at least one; a noun needs none. */
+  readonly examples?: readonly string[];
+  /** For a module's noun: its heading in `sealstone --help`. Default: trading. */
+  readonly group?: string;
+  /** For a module's noun: its line in `sealstone --help`. Without one, it is only named there. */
+  readonly summary?: string;
+  /** It runs when its noun is given without a command. */
+  readonly isDefault?: true;
+}
+
+/** A noun, or a command as `command_table.ts` makes it. */
+export interface CommandEntry extends CommandHelp {
+  /** Adds arguments, options and the action. */
+  readonly define?: (command: Command, ending: Ending) => void;
+}
+
+/** Entries by their full names, such as "spot buy", in the order of help. A noun stands before its commands. */
+export type CommandTable = Readonly<Record<string, CommandEntry>>;
+
 /** What a module's `commands` part exports as `commands`. */
 export interface ModuleCommands {
-  /** Adds the module's noun to `sealstone`, with all its commands below it. */
+  /** The module's noun, and all its commands. */
+  readonly table?: CommandTable;
+  /** Adds commands by hand, after those of the table. */
   readonly add?: (program: Command, ending: Ending) => void;
   /** The examples at the end of `--help`, by the full name of each command that `add` adds, such as "spot buy". */
   readonly examples?: Readonly<Record<string, readonly string[]>>;
@@ -48,6 +71,26 @@ export interface CommandsEntry {
 export async function loadCommands(modules: readonly CommandsEntry[]): Promise<readonly ModuleCommands[]> {
   const loaded = await Promise.all(modules.flatMap(({ commands }) => commands?.() ?? []));
   return loaded.map(({ commands }) => commands);
+}
+
+export function addTable(program: Command, table: CommandTable, ending: Ending): void {
+  const added = new Map([["", program]]);
+  for (const [fullName, { about, group, summary, isDefault, define }] of Object.entries(table)) {
+    const words = fullName.split(" ");
+    const parent = added.get(words.slice(0, -1).join(" "));
+    if (parent === undefined) throw new Error(`the table of commands has "${fullName}" before its noun`);
+    const command = parent.command(words.at(-1) ?? "", { isDefault: isDefault === true }).description(about);
+    if (group !== undefined) command.helpGroup(group);
+    if (summary !== undefined) command.summary(summary);
+    define?.(command, ending);
+    added.set(fullName, command);
+  }
+}
+
+/** The examples of a module's commands, by their full names. */
+export function examplesOf({ table = {}, examples }: ModuleCommands): Readonly<Record<string, readonly string[]>> {
+  const inTable = Object.entries(table).flatMap(([name, entry]) => (entry.examples === undefined ? [] : [[name, entry.examples]]));
+  return { ...Object.fromEntries(inTable), ...examples };
 }
 
 /** Replaces an earlier name at the start of a command line with today's. The longer of two matching names wins. */

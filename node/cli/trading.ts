@@ -7,31 +7,17 @@ import { ALL_MARKETS } from "../../types/markets/markets.ts";
 import { usageFailure } from "../command/failure.ts";
 import { integerOf } from "../command/options.ts";
 import { isForPeople, type JsonChoice, printResult } from "../command/result.ts";
-import { answered, type NodeChoice, nodeOption, rpcOf } from "./node_option.ts";
-import { fromOption, type SignerChoice } from "./testnet_account.ts";
+import { answered, type NodeChoice, rpcOf } from "./node_option.ts";
+import { fromOption } from "./testnet_account.ts";
 
 export interface Reading extends NodeChoice, JsonChoice {
   readonly raw?: true;
-}
-
-export interface Trading extends Reading, SignerChoice {
-  readonly subaccount?: string;
 }
 
 export const withSigner = (command: Command): Command =>
   command
     .option("--seed-file <file>", "your account, as `sealstone account create` makes it; default: SEALSTONE_SEED")
     .addOption(fromOption());
-
-export const withSubaccount = (command: Command): Command =>
-  withSigner(command).option("--subaccount <number>", "the subaccount to trade with; default: 0");
-
-/** For the commands whose JSON counts in ticks, lots and grains. */
-export const withRaw = (command: Command): Command =>
-  command
-    .option("--raw", "show ticks, lots and grains in place of decimals, as a pipe gets without --text or a symbol")
-    .option("--json", "print one JSON object, in ticks, lots and grains")
-    .addOption(nodeOption());
 
 export const readCatalog = async (choice: NodeChoice): Promise<Catalog> => answered(await rpcOf(choice).catalog(), choice);
 
@@ -63,5 +49,3 @@ export async function marketNumberOf(text: string, { name, node }: NodeChoice & 
 }
 
 export const numberOf = (text: string, name: string): number => integerOf(text, { name, min: 0, max: 999_999_999_999_999, fallback: 0 });
-export const subaccountOf = ({ subaccount }: Trading): number =>
-  integerOf(subaccount, { name: "--subaccount", min: 0, max: 65_535, fallback: 0 });

@@ -6,7 +6,7 @@ import { Command } from "commander";
 import t from "tap";
 import { LARGE_COMMANDS } from "../../cli/large_commands.ts";
 import { createProgram, earlierNamesOf } from "../../cli/program.ts";
-import { loadCommands, withCurrentName } from "../../node/cli/commands.ts";
+import { addTable, loadCommands, withCurrentName } from "../../node/cli/commands.ts";
 import { HELP_GROUPS } from "../../node/command/help_groups.ts";
 import { PROJECT_ROOT } from "../../node/command/paths.ts";
 import { checkHelpTexts } from "../../scripts/docs/help_texts.ts";
@@ -78,8 +78,9 @@ t.test("checkHelpTexts: the first screen has at most 40 lines, and no help is wi
 });
 
 t.test("sealstone: a module adds one noun, and its earlier names lead below that noun", async (t) => {
-  for (const { add, earlierNames = {} } of OF_MODULES) {
+  for (const { table = {}, add, earlierNames = {} } of OF_MODULES) {
     const program = new Command();
+    addTable(program, table, { exitCode: 0 });
     add?.(program, { exitCode: 0 });
     const nouns = program.commands.map((command) => command.name());
     t.ok(nouns.length <= 1, nouns.join());

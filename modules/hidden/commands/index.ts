@@ -5,11 +5,11 @@ import { hidden } from "../../../client/index.ts";
 import { clientOf } from "../../../node/cli/client.ts";
 import type { ModuleCommands } from "../../../node/cli/commands.ts";
 import { tryDeposits } from "../../../node/cli/deposits.ts";
+import { printReceipt } from "../../../node/cli/sending.ts";
 import { print } from "../../../node/cli/trading.ts";
 import { durationOf } from "../../../node/command/duration.ts";
 import { usageFailure } from "../../../node/command/failure.ts";
 import { HELP_GROUPS } from "../../../node/command/help_groups.ts";
-import { report } from "../../margin/commands/options.ts";
 import { reportGoverned } from "../../venue/commands/governed.ts";
 import { COLLECT_MS, PATIENCE_MS } from "../wire/terms.ts";
 import { addMarginCommands } from "./margin.ts";
@@ -75,7 +75,7 @@ function addOwnerCommands(parent: Command): void {
       if (direction !== "in" && direction !== "out")
         throw usageFailure(`the direction must be in or out, not ${JSON.stringify(direction)}`);
       const moved = await explained((await walletOf(options)).move({ pool, direction, amount, asset, prove: false }));
-      report(options, moved, `moved ${moved.amount} ${direction}`, { amount: moved.amount });
+      printReceipt(moved, `moved ${moved.amount} ${direction}`, options, { amount: moved.amount });
     });
   addSigned(parent, "order", "send an encrypted order to the pool's hidden auction; it cannot be cancelled")
     .argument(...POOL)
@@ -85,7 +85,7 @@ function addOwnerCommands(parent: Command): void {
   addSigned(parent, "close", "close your empty account, which frees its place in the pool")
     .argument(...POOL)
     .action(async (pool: string, options: Options) => {
-      report(options, await explained((await walletOf(options)).close({ pool, prove: false })), "closed your account");
+      printReceipt(await explained((await walletOf(options)).close({ pool, prove: false })), "closed your account", options);
     });
 }
 
@@ -135,5 +135,5 @@ async function order(name: string, words: readonly string[], options: Options & 
   const { auction } = ordered;
   const account = options.wait === true ? await explained(wallet.settled(name)) : undefined;
   const text = `your order is in auction ${auction}${account === undefined ? "" : `\n${describeChange(account)}`}`;
-  report(options, ordered, text, { auction, account });
+  printReceipt(ordered, text, options, { auction, account });
 }

@@ -6,13 +6,13 @@ import type { Command } from "commander";
 import type { HiddenKeeperEvent, HiddenLimit, HiddenOffer } from "../../../client/index.ts";
 import { printable } from "../../../node/cli/client.ts";
 import { warn } from "../../../node/cli/outcome.ts";
+import { printReceipt } from "../../../node/cli/sending.ts";
 import { resolveAccount } from "../../../node/cli/testnet_account.ts";
 import { print } from "../../../node/cli/trading.ts";
 import { durationOf } from "../../../node/command/duration.ts";
 import { messageOf, usageFailure } from "../../../node/command/failure.ts";
 import { disableDebuggerSignal } from "../../../node/command/signals.ts";
 import { readTextFile } from "../../../node/config/text_file.ts";
-import { report } from "../../margin/commands/options.ts";
 import { addSigned, explained, limitsOf, type Options, POOL, RATE, walletOf } from "./options.ts";
 import { describeEvent, describePositions } from "./text.ts";
 
@@ -52,7 +52,7 @@ export function addMarginCommands(parent: Command): void {
       const { rate, advanceMax } = options;
       const owners = named.length === 0 ? undefined : named;
       const taken = await explained((await walletOf(options)).take({ pool, owners, rate, advanceMax, prove: false }));
-      report(options, taken, describePositions(taken.positions), { positions: taken.positions });
+      printReceipt(taken, describePositions(taken.positions), options, { positions: taken.positions });
     });
   addSigned(parent, "keep", "renew your band whenever the price nears an edge, until SIGINT or SIGTERM")
     .argument(...POOL)
@@ -69,7 +69,7 @@ async function deal(pool: string, limit: HiddenLimit, options: DealOptions): Pro
     const offer = await readOffer(path);
     const dealt = await explained((await walletOf(options)).deal({ pool, ...limit, rate, offer }));
     const { counterparty } = dealt;
-    return report(options, dealt, `${limit.side === "buy" ? "bought" : "sold"} ${limit.size} in a deal with ${counterparty}`, {
+    return printReceipt(dealt, `${limit.side === "buy" ? "bought" : "sold"} ${limit.size} in a deal with ${counterparty}`, options, {
       counterparty,
     });
   }
@@ -104,7 +104,7 @@ async function keep(pool: string, options: Options & { readonly take?: true; rea
   const wallet = await walletOf(options);
   if (once === true) {
     const renewed = await explained(wallet.renew({ pool, rate, prove: false }));
-    return report(options, renewed, `renewed the band at ${renewed.rate}`, { rate: renewed.rate });
+    return printReceipt(renewed, `renewed the band at ${renewed.rate}`, options, { rate: renewed.rate });
   }
   disableDebuggerSignal();
   const ending = new AbortController();

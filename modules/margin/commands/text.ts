@@ -3,7 +3,7 @@
 import type { AccountAtRisk, ContractView, HealthView, OpenOrderView, PositionView, RiskView, TriggerView } from "../../../client/index.ts";
 import { formatDuration } from "../../../node/command/duration.ts";
 import { formatTable } from "../../../node/command/result.ts";
-import type { ProfitTermsView } from "../client/profits.ts";
+import type { ProfitTermsView, WithdrawalsView } from "../client/profits.ts";
 import type { BackstopView, MarginNotice, ProvenPosition } from "../client/reads.ts";
 import { bandNameOf, HEALTH_WORDS, TRIGGER_WORDS } from "../client/views.ts";
 
@@ -144,4 +144,10 @@ export function describeRisk(risk: RiskView, terms?: ProfitTermsView): string {
     ...(accounts.length === 0 ? [] : [describeAccounts(accounts)]),
     formatTable(facts),
   ].join("\n\n");
+}
+
+export function describeWithdrawals({ asset, withdrawable, releases, ...terms }: WithdrawalsView): string {
+  const later = releases.map(({ amount, atMs }) => [`from ${timeOf(atMs)}`, `${amount} ${asset} more`]);
+  const rule = describeProfitTerms(terms) ?? ["profit", "shares an allowance that refills in eight hours"];
+  return formatTable([["now", `${withdrawable} ${asset}`], ...later, rule]);
 }

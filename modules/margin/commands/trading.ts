@@ -1,129 +1,118 @@
 /** `sealstone perp buy`, `sell`, `close`, `stop`, `take-profit` and `cancel`. */
 
-import type { Command } from "commander";
-import { findMarket, type IcebergRequest, type MarginOrderResult } from "../../../client/index.ts";
-import { sent } from "../../../node/cli/client.ts";
-import { asUsage, numberOf, readCatalog } from "../../../node/cli/trading.ts";
+import { findMarket, type MarginOrderResult } from "../../../client/index.ts";
+import { type CommonInput, type InputOf, oneOf } from "../../../node/cli/command_input.ts";
+import { command } from "../../../node/cli/command_table.ts";
+import type { CommandTable } from "../../../node/cli/commands.ts";
+import { printReceipt } from "../../../node/cli/sending.ts";
+import { asUsage, readCatalog } from "../../../node/cli/trading.ts";
 import { usageFailure } from "../../../node/command/failure.ts";
-import { choiceOf } from "../../../node/command/options.ts";
-import type { OrderMode } from "../../../types/markets/market_operation.ts";
 import type { Side } from "../../../types/markets/markets.ts";
 import { followIceberg, sliceTermsOf, VISIBLE } from "../../markets/commands/iceberg.ts";
+import { orderId, orderTerms, SLIPPAGE, sizeFirst } from "../../markets/commands/options.ts";
 import { describeOutcome } from "../../markets/commands/text.ts";
-import { addOwn, MARKET, type Options, own, report, signerOf } from "./options.ts";
+import { MARKET, OWN, send, signerOf } from "./options.ts";
 import { describeTrigger } from "./text.ts";
 
-export interface OrderOptions
-  extends Options,
-    Partial<Readonly<Record<"price" | "slippage" | "mode" | "id" | "size" | "visible", string>>> {
-  readonly open?: true;
-  readonly reduceOnly?: true;
-}
+export const ORDER = {
+  ...OWN,
+  "--price <price>": "the limit price; without it the order takes what the book has",
+  ...SLIPPAGE,
+  ...orderTerms(["limit", "immediateOrCancel", "postOnly"]),
+} as const;
+export const REDUCE_ONLY = { "--reduce-only": "cut the order to the position, so that it never opens or reverses one" } as const;
 
-interface TriggerOptions extends Options, Partial<Readonly<Record<"side" | "size" | "limit", string>>> {
-  readonly reduceOnly: boolean;
-}
-
-const MODES: readonly OrderMode[] = ["limit", "immediateOrCancel", "postOnly"];
-const TRIGGERS = [
-  ["stop", "stop", "close a position when the mark moves against it to a price"],
-  ["take-profit", "takeProfit", "close a position when the mark moves in its favour to a price"],
-] as const;
-
-export const withOrderOptions = (command: Command): Command =>
-  command
-    .option("--price <price>", "the limit price; without it the order takes what the book has")
-    .option("--slippage <percent>", "how far beyond the best price an order without a price may trade; default: 1%")
-    .option("--mode <mode>", `with a price: ${MODES.join(", ")}; default: limit`)
-    .option("--id <number>", "your id for the order; default: the time in ms")
-    .option("--open", "do not seal the order: it is faster, but others can front-run it");
-
-export function addOrders(margin: Command): void {
-  for (const side of ["buy", "sell"] as const) {
-    withOrderOptions(addOwn(margin, side, `${side} a perpetual`))
-      .argument("<size>", "in the underlying, such as 0.5")
-      .argument(...MARKET)
-      .option("--reduce-only", "cut the order to the position, so that it never opens or reverses one")
-      .option(...VISIBLE)
-      .action(async (size: string, market: string, options: OrderOptions) => {
-        if (/[a-z]/i.test(size)) throw usageFailure(`the size comes first, as in: sealstone perp ${side} 0.5 BTC-PERP`);
-        if (options.visible !== undefined) return iceberg({ side, size, market, visible: options.visible }, options);
-        const order = { ...termsOf(options), market, size, reduceOnly: options.reduceOnly };
-        await reportOrder(options, async () => (await signerOf(options))[side](order));
+const order = (side: Side, examples: readonly string[]) =>
+  command({
+    about: `${side} a perpetual`,
+    input: {
+      "<size>": { about: "in the underlying, such as 0.5", parse: sizeFirst(`perp ${side} 0.5 BTC-PERP`) },
+      ...MARKET,
+      ...ORDER,
+      ...REDUCE_ONLY,
+      ...VISIBLE,
+    },
+    examples,
+    async run(input) {
+      const { size, market: name, subaccount, reduceOnly, visible, json } = input;
+      const terms = { ...termsOf(input), market: name, size };
+      if (visible === undefined) return reportOrder(input, async () => (await signerOf(input))[side]({ ...terms, reduceOnly }));
+      if (reduceOnly === true) throw usageFailure("--visible takes no --reduce-only");
+      const request = { side, size, market: name, visible, subaccount, ...sliceTermsOf(input), sealed: terms.sealed, prove: false };
+      const [client, catalog] = await Promise.all([signerOf(input), readCatalog(input)]);
+      await followIceberg((signal) => client.iceberg({ ...request, signal }), {
+        market: asUsage(() => findMarket(catalog, name)),
+        side,
+        json,
       });
-  }
-  withOrderOptions(addOwn(margin, "close", "close a position with a reduce-only order"))
-    .argument(...MARKET)
-    .option("--size <size>", "in the underlying; default: all of it")
-    .action(async (market: string, options: OrderOptions) => {
-      const order = { ...termsOf(options), market, size: options.size };
-      await reportOrder(options, async () => (await signerOf(options)).close(order));
-    });
-  addOwn(margin, "cancel", "cancel an order, a trigger, or all orders")
-    .argument("[id]", "the order's id; default: all orders, but no trigger")
-    .option("--market <market>", "a symbol or a number; default: all contracts")
-    .option("--trigger <id>", "cancel this stop or take-profit order instead")
-    .action(cancel);
+    },
+  });
+
+const trigger = (kind: "stop" | "takeProfit", help: { readonly about: string; readonly examples: readonly string[] }) =>
+  send({
+    ...help,
+    input: {
+      ...MARKET,
+      "<price>": "the mark at which it fires",
+      ...OWN,
+      "--size <size>": "in the underlying; default: the present position",
+      "--side <side>": oneOf("buy or sell; default: the side that closes the position", ["buy", "sell"]),
+      "--limit <price>": "the worst price at which it trades; default: 5% beyond the trigger price",
+      "--no-reduce-only": "let it open or reverse a position",
+    },
+    run: (client, { subaccount, market, price, side, size, limit, reduceOnly }) =>
+      client.trigger({ subaccount, market, kind, triggerPrice: price, side, size, limit, reduceOnly, prove: false }),
+    text: (placed) => describeTrigger(placed),
+  });
+
+export const ORDER_COMMANDS: CommandTable = {
+  "perp buy": order("buy", ["perp buy 0.05 BTC-PERP --from 1", "perp buy 0.05 BTC-PERP --price 95000 --mode postOnly --from 1"]),
+  "perp sell": order("sell", ["perp sell 0.05 BTC-PERP --price 120000 --reduce-only --from 1"]),
+  "perp close": command({
+    about: "close a position with a reduce-only order",
+    input: { ...MARKET, ...ORDER, "--size <size>": "in the underlying; default: all of it" },
+    examples: ["perp close BTC-PERP --from 1"],
+    run: ({ market, size, ...input }) => reportOrder(input, async () => (await signerOf(input)).close({ ...termsOf(input), market, size })),
+  }),
+  "perp cancel": send({
+    about: "cancel an order, a trigger, or all orders",
+    input: {
+      "[id]": { about: "the order's id; default: all orders, but no trigger", parse: orderId },
+      ...OWN,
+      "--market <market>": "a symbol or a number; default: all contracts",
+      "--trigger <id>": { about: "cancel this stop or take-profit order instead", parse: orderId },
+    },
+    examples: ["perp cancel --from 1", "perp cancel --trigger 1 --from 1"],
+    run(client, { subaccount, id, market, trigger }) {
+      if (trigger === undefined) return client.cancel({ subaccount, market, ...(id === undefined ? {} : { id }), prove: false });
+      if (id !== undefined || market !== undefined)
+        throw usageFailure("--trigger names one trigger; give no order id and no --market with it");
+      return client.cancelTrigger({ subaccount, id: trigger, prove: false });
+    },
+    text: (_, input) => (input.trigger === undefined ? describeCancel(input) : `cancelled trigger ${input.trigger}`),
+  }),
+  "perp stop": trigger("stop", {
+    about: "close a position when the mark moves against it to a price",
+    examples: ["perp stop BTC-PERP 95000 --from 1"],
+  }),
+  "perp take-profit": trigger("takeProfit", {
+    about: "close a position when the mark moves in its favour to a price",
+    examples: ["perp take-profit BTC-PERP 120000 --size 0.02 --from 1"],
+  }),
+};
+
+export function termsOf({ subaccount, price, slippage, mode, id, open }: InputOf<typeof ORDER>) {
+  return { subaccount, price, slippage, mode, id, sealed: open === true ? false : undefined, prove: false };
 }
 
-export function addTriggers(margin: Command): void {
-  for (const [name, kind, about] of TRIGGERS) {
-    addOwn(margin, name, about)
-      .argument(...MARKET)
-      .argument("<price>", "the mark at which it fires")
-      .option("--size <size>", "in the underlying; default: the present position")
-      .option("--side <side>", "buy or sell; default: the side that closes the position")
-      .option("--limit <price>", "the worst price at which it trades; default: 5% beyond the trigger price")
-      .option("--no-reduce-only", "let it open or reverse a position")
-      .action(async (market: string, triggerPrice: string, options: TriggerOptions) => {
-        const { size, limit, reduceOnly } = options;
-        const side =
-          options.side === undefined
-            ? undefined
-            : choiceOf<Side>(options.side, { name: "--side", allowed: ["buy", "sell"], fallback: "buy" });
-        const request = { ...own(options), market, kind, triggerPrice, side, size, limit, reduceOnly };
-        const { receipt, ...trigger } = await sent((await signerOf(options)).trigger(request));
-        report(options, receipt, describeTrigger(trigger), trigger);
-      });
-  }
+export function describeCancel({ id, market }: { readonly id?: number; readonly market?: string }): string {
+  return id === undefined ? `cancelled all orders${market === undefined ? "" : ` in ${market}`}` : `cancelled order ${id}`;
 }
 
-export function termsOf(options: OrderOptions) {
-  const { price, slippage } = options;
-  const mode = options.mode === undefined ? undefined : choiceOf(options.mode, { name: "--mode", allowed: MODES, fallback: "limit" });
-  const id = options.id === undefined ? undefined : numberOf(options.id, "--id");
-  return { ...own(options), price, slippage, mode, id, sealed: options.open === true ? false : undefined };
-}
-
-async function iceberg(order: Pick<IcebergRequest, "side" | "size" | "market" | "visible">, options: OrderOptions): Promise<void> {
-  if (options.reduceOnly === true) throw usageFailure("--visible takes no --reduce-only");
-  const request = { ...order, ...own(options), ...sliceTermsOf(options), sealed: termsOf(options).sealed };
-  const [client, catalog] = await Promise.all([signerOf(options), readCatalog(options)]);
-  const market = asUsage(() => findMarket(catalog, order.market));
-  await followIceberg((signal) => client.iceberg({ ...request, signal }), { market, side: order.side, json: options.json });
-}
-
-export async function reportOrder(options: Options, place: () => Promise<MarginOrderResult>): Promise<void> {
+export async function reportOrder(input: CommonInput, place: () => Promise<MarginOrderResult>): Promise<void> {
   // Read before sending, so that a failure here cannot hide a result.
-  const catalog = await readCatalog(options);
-  const { receipt, ...order } = await sent(place());
-  const market = asUsage(() => findMarket(catalog, order.market));
-  report(options, receipt, describeOutcome(market, order), order);
-}
-
-async function cancel(id: string | undefined, options: Options & { readonly market?: string; readonly trigger?: string }): Promise<void> {
-  const { market, trigger } = options;
-  const client = await signerOf(options);
-  if (trigger !== undefined) {
-    if (id !== undefined || market !== undefined)
-      throw usageFailure("--trigger names one trigger; give no order id and no --market with it");
-    const receipt = await sent(client.cancelTrigger({ ...own(options), id: numberOf(trigger, "--trigger") }));
-    return report(options, receipt, `cancelled trigger ${trigger}`);
-  }
-  const receipt = await sent(client.cancel({ ...own(options), market, ...(id === undefined ? {} : { id: numberOf(id, "the id") }) }));
-  report(
-    options,
-    receipt,
-    id === undefined ? `cancelled all orders${market === undefined ? "" : ` in ${market}`}` : `cancelled order ${id}`,
-  );
+  const catalog = await readCatalog(input);
+  const { receipt, ...placed } = await place();
+  const market = asUsage(() => findMarket(catalog, placed.market));
+  printReceipt(receipt, describeOutcome(market, placed), input, placed);
 }

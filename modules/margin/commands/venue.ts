@@ -1,70 +1,94 @@
-/** `sealstone perp contract open`, `set`, `settle`, `lower-cap`, `fund` and `collect`: what the venue does with perpetuals (X29). */
+/** `sealstone perp contract`: the list of perpetuals, and what the venue does with them (X29, X160, X161). */
 
-import type { Command } from "commander";
 import type { ContractTerms } from "../../../client/index.ts";
-import { sent } from "../../../node/cli/client.ts";
-import { nodeOption } from "../../../node/cli/node_option.ts";
-import { withSigner } from "../../../node/cli/trading.ts";
-import { reportGoverned } from "../../venue/commands/governed.ts";
-import { MARKET, type Options, report, signerOf } from "./options.ts";
+import { duration, required } from "../../../node/cli/command_input.ts";
+import type { CommandTable } from "../../../node/cli/commands.ts";
+import { formatDuration } from "../../../node/command/duration.ts";
+import { governedText } from "../../venue/commands/governed.ts";
+import { PROFIT_WAIT_SECONDS } from "../wire/contracts.ts";
+import { MARKET, read, send } from "./options.ts";
+import { describeContracts } from "./text.ts";
 
-type OpenOptions = Options & ContractTerms & { readonly tick: string; readonly lot: string; readonly asset?: string };
-
-const withTerms = (command: Command, otherwise: (listed: string) => string): Command =>
-  command
-    .option("--initial-rate <percent>", `initial margin, from 1% to 50%; maintenance margin is half of it${otherwise("10%")}`)
-    .option("--cap <value>", `on the value of open interest${otherwise("10000000")}`)
-    .option("--taker-fee <percent>", `at most 1%${otherwise("0.045%")}`)
-    .option("--maker-fee <percent>", `negative for a rebate${otherwise("0.01%")}`);
+const termFields = (otherwise: (listed: string) => string) => ({
+  "--initial-rate <percent>": `initial margin, from 1% to 50%; maintenance margin is half of it${otherwise("10%")}`,
+  "--cap <value>": `on the value of open interest${otherwise("10000000")}`,
+  "--taker-fee <percent>": `at most 1%${otherwise("0.045%")}`,
+  "--maker-fee <percent>": `negative for a rebate${otherwise("0.01%")}`,
+});
 
 const termsIn = ({ initialRate, cap, takerFee, makerFee }: ContractTerms) => ({ initialRate, cap, takerFee, makerFee, prove: false });
 
-/** Returns what adds further subcommands. */
-export function addVenue(contract: Command): (name: string, about: string) => Command {
-  const add = (name: string, about: string): Command => withSigner(contract.command(name).description(about)).addOption(nodeOption());
-  const open = add("open", "list a perpetual on a price feed, or announce that")
-    .argument("<feed>", "a feed's symbol, such as BTC/USD")
-    .requiredOption("--tick <price>", "the step of prices, such as 0.5")
-    .requiredOption("--lot <size>", "the step of sizes, such as 0.001")
-    .option("--asset <asset>", "the asset of margin; default: the one that the feed's symbol ends with");
-  withTerms(open, (listed) => `; default: ${listed}`).action(async (feed: string, options: OpenOptions) => {
-    const { tick, lot, asset } = options;
-    const governed = await sent((await signerOf(options)).openContract({ feed, tick, lot, asset, ...termsIn(options) }));
-    reportGoverned(options, governed, ["listed", "the listing of"], `a perpetual on ${feed}`);
-  });
-  withTerms(add("set", "change a contract's rate, cap or fees, or announce that; what is left out stays"), () => "")
-    .argument(...MARKET)
-    .action(async (market: string, options: Options & ContractTerms) => {
-      const governed = await sent((await signerOf(options)).setTerms({ market, ...termsIn(options) }));
-      reportGoverned(options, governed, ["changed", "a change of"], `the terms of ${market}`);
-    });
-  add("settle", "close all positions of a halted contract at its last mark, or announce that")
-    .argument(...MARKET)
-    .action(async (market: string, options: Options) => {
-      const governed = await sent((await signerOf(options)).settleContract({ market, prove: false }));
-      reportGoverned(options, governed, ["began to settle", "the settlement of"], market);
-    });
-  add("lower-cap", "for the guardian: lower the cap on open interest at once")
-    .argument(...MARKET)
-    .argument("<cap>", "the new cap, in the quote asset; 0 lets positions only shrink")
-    .action(async (market: string, cap: string, options: Options) => {
-      report(
-        options,
-        await sent((await signerOf(options)).lowerCap({ market, cap, prove: false })),
-        `lowered the cap of ${market} to ${cap}`,
-      );
-    });
-  add("fund", "pay into a contract's insurance fund; it cannot be taken back")
-    .argument(...MARKET)
-    .argument("<amount>", "in the quote asset")
-    .action(async (market: string, amount: string, options: Options) => {
-      const receipt = await sent((await signerOf(options)).giveToFund({ market, amount, prove: false }));
-      report(options, receipt, `paid ${amount} into the fund of ${market}`, { amount, market });
-    });
-  add("collect", "pay the venue's part of the trading fees to the venue's account")
-    .argument("[asset]", "default: the one in which the contracts are quoted")
-    .action(async (asset: string | undefined, options: Options) => {
-      report(options, await sent((await signerOf(options)).collectFees({ asset, prove: false })), "paid the fees to the venue");
-    });
-  return add;
-}
+const waitFrom = (seconds: number) => duration({ plainUnit: "s", minMs: 1_000 * seconds, maxMs: 1_000 * PROFIT_WAIT_SECONDS.max });
+
+export const CONTRACT_COMMANDS: CommandTable = {
+  "perp contract": { about: "list the perpetuals; for the venue: open one, change its terms, or pay into its insurance fund" },
+  "perp contract list": read({
+    about: "list the perpetuals with their marks, funding and margin rates",
+    examples: ["perp contract list"],
+    run: (client) => client.contracts(),
+    text: describeContracts,
+  }),
+  "perp contract open": send({
+    about: "list a perpetual on a price feed, or announce that",
+    input: {
+      "<feed>": "a feed's symbol, such as BTC/USD",
+      "--tick <price>": required("the step of prices, such as 0.5"),
+      "--lot <size>": required("the step of sizes, such as 0.001"),
+      "--asset <asset>": "the asset of margin; default: the one that the feed's symbol ends with",
+      ...termFields((listed) => `; default: ${listed}`),
+    },
+    examples: ["perp contract open SOL/USD --tick 0.01 --lot 0.1 --initial-rate 20% --cap 2000000 --from 0"],
+    run: (client, { feed, tick, lot, asset, ...terms }) => client.openContract({ feed, tick, lot, asset, ...termsIn(terms) }),
+    text: (result, { feed }) => governedText(result, ["listed", "the listing of"], `a perpetual on ${feed}`),
+  }),
+  "perp contract set": send({
+    about: "change a contract's rate, cap or fees, or announce that; what is left out stays",
+    input: { ...MARKET, ...termFields(() => "") },
+    examples: ["perp contract set BTC-PERP --cap 20000000 --from 0"],
+    run: (client, { market, ...terms }) => client.setTerms({ market, ...termsIn(terms) }),
+    text: (result, { market }) => governedText(result, ["changed", "a change of"], `the terms of ${market}`),
+  }),
+  "perp contract settle": send({
+    about: "close all positions of a halted contract at its last mark, or announce that",
+    input: MARKET,
+    examples: ["perp contract settle SOL-PERP --from 0"],
+    run: (client, { market }) => client.settleContract({ market, prove: false }),
+    text: (result, { market }) => governedText(result, ["began to settle", "the settlement of"], market),
+  }),
+  "perp contract lower-cap": send({
+    about: "for the guardian: lower the cap on open interest at once",
+    input: { ...MARKET, "<cap>": "the new cap, in the quote asset; 0 lets positions only shrink" },
+    examples: ["perp contract lower-cap BTC-PERP 1000000 --seed-file guardian.seed"],
+    run: (client, { market, cap }) => client.lowerCap({ market, cap, prove: false }),
+    text: (_, { market, cap }) => `lowered the cap of ${market} to ${cap}`,
+  }),
+  "perp contract fund": send({
+    about: "pay into a contract's insurance fund; it cannot be taken back",
+    input: { ...MARKET, "<amount>": "in the quote asset" },
+    examples: ["perp contract fund BTC-PERP 200000 --from 0"],
+    run: (client, { market, amount }) => client.giveToFund({ market, amount, prove: false }),
+    text: (_, { market, amount }) => `paid ${amount} into the fund of ${market}`,
+    json: (_, { market, amount }) => ({ amount, market }),
+  }),
+  "perp contract collect": send({
+    about: "pay the venue's part of the trading fees to the venue's account",
+    input: { "[asset]": "default: the one in which the contracts are quoted" },
+    examples: ["perp contract collect --from 0"],
+    run: (client, { asset }) => client.collectFees({ asset, prove: false }),
+    text: () => "paid the fees to the venue",
+  }),
+  "perp contract profit-wait": send({
+    about: "set the time that profit waits before it can be withdrawn, or announce that",
+    input: { "<time>": { about: "from 1h to 7d, in whole minutes", parse: waitFrom(PROFIT_WAIT_SECONDS.min) } },
+    examples: ["perp contract profit-wait 12h --from 0"],
+    run: (client, { time }) => client.setProfitWait({ seconds: time / 1_000, prove: false }),
+    text: (result, { time }) => governedText(result, ["set", "a change of"], `the wait for profit to ${formatDuration(time)}`),
+  }),
+  "perp contract freeze-profits": send({
+    about: "for the guardian: release no profit for a time; what was paid in can still leave",
+    input: { "<time>": { about: "at most 7d; 0 ends a freeze", parse: waitFrom(0) } },
+    examples: ["perp contract freeze-profits 3d --seed-file guardian.seed"],
+    run: (client, { time }) => client.freezeProfits({ seconds: time / 1_000, prove: false }),
+    text: (_, { time }) => (time === 0 ? "ended the freeze of profits" : `froze profits for ${formatDuration(time)}`),
+  }),
+};

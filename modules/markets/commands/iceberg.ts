@@ -10,18 +10,12 @@ import { END_SIGNALS } from "../../../node/command/run.ts";
 import type { Side } from "../../../types/markets/markets.ts";
 import { describeIceberg } from "./text.ts";
 
-export const VISIBLE = [
-  "--visible <size>",
-  "an iceberg: show only this size, and keep running to place the next slice; Ctrl-C cancels the rest",
-] as const;
+export const VISIBLE = {
+  "--visible <size>": "an iceberg: show only this size, and keep running to place the next slice; Ctrl-C cancels the rest",
+} as const;
 
 /** The options of an order that its slices take. Throws CommandFailure. */
-export function sliceTermsOf({
-  price,
-  slippage,
-  id,
-  mode,
-}: Partial<Readonly<Record<"price" | "slippage" | "id" | "mode", string | undefined>>>) {
+export function sliceTermsOf({ price, slippage, id, mode }: { price?: string; slippage?: string; id?: number; mode?: string }) {
   if (price === undefined || slippage !== undefined || id !== undefined)
     throw usageFailure("--visible needs a --price, and takes no --slippage or --id");
   return { price, mode: mode as IcebergRequest["mode"] };

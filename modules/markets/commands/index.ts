@@ -4,32 +4,19 @@ import { isNotFound } from "../../../client/http.ts";
 import { createRouteCaller } from "../../../client/route_caller.ts";
 import type { ModuleCommands } from "../../../node/cli/commands.ts";
 import { answered, baseUrlOf, type NodeChoice, REQUEST_DEADLINE_MS } from "../../../node/cli/node_option.ts";
-import { HELP_GROUPS } from "../../../node/command/help_groups.ts";
 import { marketsFromJson, marketsSchema } from "../../../node/config/genesis_file.ts";
 import { marketParametersCodec } from "../../../types/genesis.ts";
 import { DEFAULT_MARKET_FIGURES } from "../../../types/markets/markets.ts";
 import { marketsRoute } from "../../../types/markets/routes.ts";
 import { findMarketsError, MARKETS_GENESIS_ADVICE } from "../state/genesis_markets.ts";
 import { planForm } from "./plan_form.ts";
-import { addMarketList, addReading } from "./reading.ts";
-import { addTrading } from "./trading.ts";
-import { addVenue } from "./venue.ts";
+import { READING_COMMANDS } from "./reading.ts";
+import { TRADING_COMMANDS } from "./trading.ts";
+import { MARKET_COMMANDS } from "./venue.ts";
 
 export const commands: ModuleCommands = {
   planForm,
   planDefaults: ({ amountOf }) => ({ subaccountFee: amountOf(-2), ...DEFAULT_MARKET_FIGURES }),
-  add(program, ending) {
-    const spot = program
-      .command("spot")
-      .helpGroup(HELP_GROUPS.trading)
-      .summary("trade in spot markets, and see their order books")
-      .description("trade in spot markets, and see their order books");
-    const market = spot.command("market").description("list the markets; for the venue: open one, or set its state");
-    addMarketList(market);
-    addVenue(market);
-    addReading(spot);
-    addTrading(spot, ending);
-  },
   planParameters,
   planDraft,
   earlierNames: {
@@ -47,30 +34,15 @@ export const commands: ModuleCommands = {
     "order-limit": "spot order-limit",
     place: "spot place",
   },
-  examples: {
-    spot: ["spot market list", "spot book ETH/USD", "spot buy 0.5 ETH/USD --from 1", "spot orders --from 1"],
-    "spot market list": ["spot market list", "spot market list --json"],
-    "spot ticker": ["spot ticker ETH/USD"],
-    "spot book": ["spot book ETH/USD --depth 5", "spot book ETH/USD --follow"],
-    "spot orders": ["spot orders --from 1"],
-    "spot fills": ["spot fills ACCOUNT --count 50", "spot fills --seed-file alice.seed --prove"],
-    "spot buy": ["spot buy 0.5 ETH/USD --from 1", "spot buy 0.5 ETH/USD --price 99.50 --seed-file alice.seed --dry-run"],
-    "spot sell": ["spot sell 0.5 ETH/USD --price 101 --mode postOnly --from 1", "spot sell 50 ETH/USD --price 101 --visible 2 --from 1"],
-    "spot cancel": ["spot cancel --from 1", "spot cancel 7 --seed-file alice.seed"],
-    "spot deposit": ["spot deposit 500 USD --from 1"],
-    "spot withdraw": ["spot withdraw 0.5 ETH --from 1"],
-    "spot order-limit": ["spot order-limit 50000 USD --from 1"],
-    "spot place": ["spot place sell --seed-file alice.seed --market 1 --size 2000 --price 10500 --mode postOnly"],
-    "spot market": [
-      "spot market open ETH/USD --tick 0.01 --lot 0.001 --from 0",
-      "spot market set ETH/USD cancel-only --seed-file venue.seed",
-    ],
-    "spot market open": ["spot market open ETH/USD --tick 0.01 --lot 0.001 --from 0"],
-    "spot market set": [
-      "spot market set ETH/USD cancel-only --seed-file venue.seed",
-      "spot market set ETH/USD open --batch-ms 500 --from 0",
-    ],
-    "spot market admit": ["spot market admit BTC --minimum 0.005 --from 0"],
+  table: {
+    spot: {
+      about: "trade in spot markets, and see their order books",
+      summary: "trade in spot markets, and see their order books",
+      examples: ["spot market list", "spot book ETH/USD", "spot buy 0.5 ETH/USD --from 1", "spot orders --from 1"],
+    },
+    ...MARKET_COMMANDS,
+    ...READING_COMMANDS,
+    ...TRADING_COMMANDS,
   },
 };
 

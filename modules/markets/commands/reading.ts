@@ -1,93 +1,92 @@
-/** `sealstone spot market list`, `ticker`, `book`, `orders` and `fills` read the markets. */
+/** `sealstone spot ticker`, `book`, `orders` and `fills` read the markets. */
 
 import process from "node:process";
-import type { Command } from "commander";
-import { type Fill, findMarket, markets, type Rpc, verifyFill } from "../../../client/index.ts";
-import { bookViewOf, marketViewOf } from "../../../client/markets/views.ts";
-import { clientOf, orFail } from "../../../node/cli/client.ts";
-import { answered, lightClientOf, type NodeChoice, nodeOption, rpcOf } from "../../../node/cli/node_option.ts";
-import { readSigner, resolveAccount } from "../../../node/cli/testnet_account.ts";
-import {
-  asUsage,
-  catalogToShow,
-  marketNumberOf,
-  print,
-  type Reading,
-  readCatalog,
-  subaccountOf,
-  type Trading,
-  withRaw,
-  withSigner,
-  withSubaccount,
-} from "../../../node/cli/trading.ts";
+import { type Fill, findMarket, type Rpc, verifyFill } from "../../../client/index.ts";
+import { bookViewOf } from "../../../client/markets/views.ts";
+import { ACCOUNT, type InputOf, integer, NODE, SIGNER } from "../../../node/cli/command_input.ts";
+import { command } from "../../../node/cli/command_table.ts";
+import type { CommandTable } from "../../../node/cli/commands.ts";
+import { answered, lightClientOf, type NodeChoice, rpcOf } from "../../../node/cli/node_option.ts";
+import { readSigner } from "../../../node/cli/testnet_account.ts";
+import { asUsage, catalogToShow, marketNumberOf, print, type Reading, readCatalog } from "../../../node/cli/trading.ts";
 import { usageFailure } from "../../../node/command/failure.ts";
-import { integerOf } from "../../../node/command/options.ts";
+import { MARKET, RAW, read, readerOf, SUBACCOUNT, type Trading } from "./options.ts";
 import * as raw from "./raw_text.ts";
 import { findSubaccount, found, servedBy } from "./sending.ts";
 import * as text from "./text.ts";
 
-export function addMarketList(market: Command): void {
-  withRaw(market.command("list").description("list the markets with their best prices and terms")).action(async (options: Reading) => {
-    const list = answered(await rpcOf(options).markets(), options);
-    const catalog = await catalogToShow(options);
-    print(options, list, catalog === undefined ? raw.describeMarkets(list) : text.describeMarkets(catalog.markets.map(marketViewOf)));
-  });
-}
+const FILLS = {
+  ...ACCOUNT,
+  ...SIGNER,
+  ...RAW,
+  "--count <trades>": { about: "how many; default: 20", parse: integer(1, 100), fallback: 20 },
+  "--prove": "check each trade against what the validators certified",
+} as const;
 
-export function addReading(spot: Command): void {
-  spot
-    .command("ticker")
-    .description("show the last price, the best prices and the figures of the last 24 hours")
-    .argument("[market]", "a symbol such as ETH/USD, or a number; default: all markets")
-    .option("--json", "print a JSON list, in decimals")
-    .addOption(nodeOption())
-    .action(ticker);
-  withRaw(spot.command("book").description("show a market's order book"))
-    .argument("<market>", "a symbol such as ETH/USD, or a number")
-    .option("--depth <prices>", "price levels on each side; default: 10")
-    .option("--follow", "print the book again whenever it changes, in decimals; with --json, one line each")
-    .action(book);
-  withRaw(withSubaccount(spot.command("orders").description("show your balances in the markets, and your open orders"))).action(orders);
-  withRaw(withSigner(spot.command("fills").description("list the trades of an account, the newest first")))
-    .argument("[account]", "64 hex digits, or on a testnet an index; default: yours")
-    .option("--count <trades>", "how many; default: 20")
-    .option("--prove", "check each trade against what the validators certified")
-    .action(fills);
-}
-
-async function ticker(name: string | undefined, options: Reading): Promise<void> {
-  const client = clientOf(options).use(markets);
-  // Each ticker is a request, and there may be a thousand options.
-  const all = async () => (await readCatalog(options)).markets.flatMap(({ market, series }) => (series === undefined ? market : []));
-  const names = name === undefined ? await all() : [name];
-  // Fails on a chain without the module, where no market could be opened either.
-  if (names.length === 0) answered(await rpcOf(options).markets(), options);
-  const tickers = [];
-  for (const each of names) tickers.push(await orFail(client.markets.ticker(each)));
-  print(options, tickers, text.describeTickers(tickers));
-}
-
-async function book(name: string, options: Reading & { readonly depth?: string; readonly follow?: true }): Promise<void> {
-  const depth = integerOf(options.depth, { name: "--depth", min: 1, max: 1_000, fallback: 10 });
-  if (options.follow === true) return orFail(followBook(name, { ...options, depth }));
-  const market = await marketNumberOf(name, { name: "the market", node: options.node });
-  const levels = answered(await rpcOf(options).book({ market, depth }), options);
-  const catalog = await catalogToShow(options, name);
-  const view = catalog && asUsage(() => bookViewOf(findMarket(catalog, market), levels));
-  print(options, levels, view === undefined ? raw.describeBook(levels) : text.describeBook(view));
-}
+export const READING_COMMANDS: CommandTable = {
+  "spot ticker": read({
+    about: "show the last price, the best prices and the figures of the last 24 hours",
+    input: {
+      "[market]": "a symbol such as ETH/USD, or a number; default: all markets",
+      "--json": "print a JSON list, in decimals",
+      ...NODE,
+    },
+    examples: ["spot ticker ETH/USD"],
+    async run(client, { market: name, ...input }) {
+      // Each ticker is a request, and there may be a thousand options.
+      const all = async () => (await readCatalog(input)).markets.flatMap(({ market, series }) => (series === undefined ? market : []));
+      const names = name === undefined ? await all() : [name];
+      // Fails on a chain without the module, where no market could be opened either.
+      if (names.length === 0) answered(await rpcOf(input).markets(), input);
+      const tickers = [];
+      for (const each of names) tickers.push(await client.markets.ticker(each));
+      return tickers;
+    },
+    text: text.describeTickers,
+  }),
+  "spot book": command({
+    about: "show a market's order book",
+    input: {
+      ...MARKET,
+      ...RAW,
+      "--depth <prices>": { about: "price levels on each side; default: 10", parse: integer(1, 1_000), fallback: 10 },
+      "--follow": "print the book again whenever it changes, in decimals; with --json, one line each",
+    },
+    examples: ["spot book ETH/USD --depth 5", "spot book ETH/USD --follow"],
+    async run({ market: name, ...input }) {
+      if (input.follow === true) return followBook(name, input);
+      const market = await marketNumberOf(name, { name: "the market", node: input.node });
+      const levels = answered(await rpcOf(input).book({ market, depth: input.depth }), input);
+      const catalog = await catalogToShow(input, name);
+      const view = catalog && asUsage(() => bookViewOf(findMarket(catalog, market), levels));
+      print(input, levels, view === undefined ? raw.describeBook(levels) : text.describeBook(view));
+    },
+  }),
+  "spot orders": command({
+    about: "show your balances in the markets, and your open orders",
+    input: { ...SUBACCOUNT, ...RAW },
+    examples: ["spot orders --from 1"],
+    run: orders,
+  }),
+  "spot fills": command({
+    about: "list the trades of an account, the newest first",
+    input: FILLS,
+    examples: ["spot fills ACCOUNT --count 50", "spot fills --seed-file alice.seed --prove"],
+    run: fills,
+  }),
+};
 
 async function followBook(name: string, options: Reading & { readonly depth: number }): Promise<void> {
   if (options.raw === true) throw usageFailure("--follow prints decimals; for ticks and lots, read /v1/events?types=depth");
   // A reader such as `head` ends the command by closing the pipe.
   const closed = new AbortController();
   process.stdout.on("error", () => closed.abort());
-  for await (const view of clientOf(options).use(markets).markets.depth(name, { depth: options.depth, signal: closed.signal }))
+  for await (const view of readerOf(options).markets.depth(name, { depth: options.depth, signal: closed.signal }))
     process.stdout.write(`${options.json === true ? JSON.stringify(view) : `${text.describeBook(view)}\n`}\n`);
 }
 
 async function orders(options: Trading): Promise<void> {
-  const own = { number: subaccountOf(options), owner: (await readSigner(options)).id };
+  const own = { number: options.subaccount, owner: (await readSigner(options)).id };
   const ofOwn = await findSubaccount(own, options);
   const served = ofOwn === undefined ? await servedBy(own.owner, options) : undefined;
   const held = served === undefined ? ofOwn : await findSubaccount(served, options);
@@ -97,10 +96,8 @@ async function orders(options: Trading): Promise<void> {
   print(options, shown, catalog === undefined ? raw.describeSubaccount(shown) : asUsage(() => text.describeSubaccount(catalog, shown)));
 }
 
-async function fills(account: string | undefined, options: Trading & { readonly count?: string; readonly prove?: true }): Promise<void> {
-  const owner =
-    account === undefined ? (await readSigner(options)).id : await resolveAccount(account, { name: "the account", node: options.node });
-  const count = integerOf(options.count, { name: "--count", min: 1, max: 100, fallback: 20 });
+async function fills({ account, count, ...options }: InputOf<typeof FILLS>): Promise<void> {
+  const owner = account ?? (await readSigner(options)).id;
   const rpc = rpcOf(options);
   const page = answered(await rpc.fills({ account: owner, count }), options);
   const proven = options.prove === true ? await proveAll(rpc, options, page.fills) : undefined;

@@ -15,9 +15,10 @@ import type { Ending } from "../../../node/cli/commands.ts";
 import { answered, type NodeChoice, rpcOf } from "../../../node/cli/node_option.ts";
 import { exitCodeOfStatus, poll } from "../../../node/cli/outcome.ts";
 import { readSigner } from "../../../node/cli/testnet_account.ts";
-import { catalogToShow, print, subaccountOf, type Trading } from "../../../node/cli/trading.ts";
+import { catalogToShow, print } from "../../../node/cli/trading.ts";
 import { usageFailure } from "../../../node/command/failure.ts";
 import type { SubaccountId } from "../../../types/markets/markets.ts";
+import type { Trading } from "./options.ts";
 import * as raw from "./raw_text.ts";
 import { describeOutcome } from "./text.ts";
 
@@ -29,7 +30,7 @@ interface Sending {
 
 const NOT_FOUND_POLLING = { countMax: 40, pauseMs: 50 };
 
-export async function send(options: Trading, ending: Ending, { by, order }: Sending): Promise<void> {
+export async function sendRaw(options: Trading, ending: Ending, { by, order }: Sending): Promise<void> {
   const account = await readSigner(options);
   const rpc = rpcOf(options);
   const { chainId, genesis } = answered(await rpc.genesis(), options);
@@ -46,7 +47,7 @@ export async function send(options: Trading, ending: Ending, { by, order }: Send
   if (result.type !== "executed") throw raw.failureOfTrade(result, options.node);
   const { height, code, codeName, operationCodeNames } = result.status;
   ending.exitCode = exitCodeOfStatus({ code });
-  const own = { owner: account.id, number: subaccountOf(options) };
+  const own = { owner: account.id, number: options.subaccount };
   const name = order && code === 0 ? { ...((await servedBy(account.id, options)) ?? own), id: order.id } : undefined;
   // Until the node has indexed this block, it may return an earlier order with the same id.
   const isOfThisBlock = (status: { readonly height: number }): boolean => status.height >= height;

@@ -1,113 +1,114 @@
 /** The subcommands of `sealstone options`. They name series by their symbols (X105). */
 
-import type { Command } from "commander";
-import { orFail, sent } from "../../../node/cli/client.ts";
-import { nodeOption } from "../../../node/cli/node_option.ts";
-import { numberOf, print, withSigner } from "../../../node/cli/trading.ts";
-import { durationOf } from "../../../node/command/duration.ts";
+import { ACCOUNT, duration, oneOf } from "../../../node/cli/command_input.ts";
+import { command } from "../../../node/cli/command_table.ts";
+import type { CommandTable } from "../../../node/cli/commands.ts";
 import { usageFailure } from "../../../node/command/failure.ts";
-import { choiceOf } from "../../../node/command/options.ts";
+import type { Side } from "../../../types/markets/markets.ts";
 import { EXPIRY_RULE } from "../../../types/markets/series_symbols.ts";
-import { ACCOUNT, addOwn, type Options, own, report, subaccountIn } from "../../margin/commands/options.ts";
-import { type OrderOptions, reportOrder, termsOf, withOrderOptions } from "../../margin/commands/trading.ts";
-import { reportGoverned } from "../../venue/commands/governed.ts";
-import { ownerToRead, readerOf, SERIES, signerOf, UNDERLYING } from "./client.ts";
+import { OWN } from "../../margin/commands/options.ts";
+import { describeCancel, ORDER, REDUCE_ONLY, reportOrder, termsOf } from "../../margin/commands/trading.ts";
+import { orderId, sizeFirst } from "../../markets/commands/options.ts";
+import { governedText } from "../../venue/commands/governed.ts";
+import { read, SERIES, send, signerOf, UNDERLYING } from "./client.ts";
 import { describeChains, describeExpiries, describePortfolio, describeSeries, seriesIn } from "./text.ts";
 
-type ListOptions = Options & { readonly kinds?: string; readonly future?: true; readonly auction?: string; readonly announce?: true };
+const FILTER = { "[underlying]": `${UNDERLYING}; default: all`, "[expiry]": "such as 25DEC26 or 2026-12-25; default: all" } as const;
+const EXPIRY = { "<underlying>": UNDERLYING, "<expiry>": EXPIRY_RULE } as const;
 
-const AUCTION = { name: "--auction", plainUnit: "s", minMs: 1, maxMs: 3_600_000 } as const;
-
-export function addReads(parent: Command): void {
-  const add = (name: string, about: string): Command => parent.command(name).description(about).addOption(nodeOption());
-  const filtered = (command: Command): Command =>
-    command.argument("[underlying]", `${UNDERLYING}; default: all`).argument("[expiry]", "such as 25DEC26 or 2026-12-25; default: all");
-  add("expiries", "list the expiries with their forwards and volatilities").action(async (options: Options) => {
-    const expiries = await orFail(readerOf(options).expiries());
-    print(options, expiries, describeExpiries(expiries));
+const order = (side: Side, examples: readonly string[]) =>
+  command({
+    about: `${side} an option or a dated future`,
+    input: {
+      "<size>": { about: "in the underlying, such as 0.5", parse: sizeFirst(`options ${side} 0.5 BTC-25DEC26-60000-C`) },
+      ...SERIES,
+      ...ORDER,
+      ...REDUCE_ONLY,
+    },
+    examples,
+    run: ({ series: market, size, reduceOnly, ...input }) =>
+      reportOrder(input, async () => (await signerOf(input))[side]({ ...termsOf(input), market, size, reduceOnly })),
   });
-  filtered(add("chain", "show the calls and puts at each strike")).action(
-    async (underlying: string | undefined, expiry: string | undefined, options: Options) => {
-      const chains = await orFail(readerOf(options).chain({ underlying, expiry }));
-      print(options, chains, describeChains(chains));
-    },
-  );
-  filtered(add("series", "list futures and options by symbol, with their marks and Greeks")).action(
-    async (underlying: string | undefined, expiry: string | undefined, options: Options) => {
-      const series = (await orFail(readerOf(options).chain({ underlying, expiry }))).flatMap(seriesIn);
-      print(options, series, describeSeries(series));
-    },
-  );
-  addOwn(parent, "portfolio", "show a margin account's equity, Greeks, and positions in options, futures and perpetuals")
-    .argument(...ACCOUNT)
-    .action(async (account: string | undefined, options: Options) => {
-      const subaccount = subaccountIn(options.subaccount, "--subaccount");
-      const { client, owner } = await ownerToRead(account, options);
-      const portfolio = await orFail(client.portfolio({ owner, subaccount }));
-      if (portfolio === undefined)
-        throw usageFailure(`subaccount ${subaccount} holds no margin; deposit with: sealstone perp deposit 2000`);
-      print(options, portfolio, describePortfolio(portfolio));
-    });
-}
 
-export function addOrders(parent: Command): void {
-  for (const side of ["buy", "sell"] as const) {
-    withOrderOptions(addOwn(parent, side, `${side} an option or a dated future`))
-      .argument("<size>", "in the underlying, such as 0.5")
-      .argument(...SERIES)
-      .option("--reduce-only", "cut the order to the position, so that it never opens or reverses one")
-      .action(async (size: string, market: string, options: OrderOptions) => {
-        if (/[a-z]/i.test(size)) throw usageFailure(`the size comes first, as in: sealstone options ${side} 0.5 BTC-25DEC26-60000-C`);
-        const order = { ...termsOf(options), market, size, reduceOnly: options.reduceOnly };
-        await reportOrder(options, async () => (await signerOf(options))[side](order));
-      });
-  }
-  withOrderOptions(addOwn(parent, "close", "close a position with a reduce-only order"))
-    .argument(...SERIES)
-    .option("--size <size>", "in the underlying; default: all of it")
-    .action(async (market: string, options: OrderOptions) => {
-      const order = { ...termsOf(options), market, size: options.size };
-      await reportOrder(options, async () => (await signerOf(options)).close(order));
-    });
-  addOwn(parent, "cancel", "cancel an order, or all orders")
-    .argument("[id]", "the order's id; default: all orders, also those in perpetuals")
-    .option("--market <series>", "a symbol or a number; default: all")
-    .action(async (id: string | undefined, options: Options & { readonly market?: string }) => {
-      const { market } = options;
-      const request = { ...own(options), market, ...(id === undefined ? {} : { id: numberOf(id, "the id") }) };
-      const what = id === undefined ? `all orders${market === undefined ? "" : ` in ${market}`}` : `order ${id}`;
-      report(options, await sent((await signerOf(options)).cancel(request)), `cancelled ${what}`);
-    });
-}
-
-export function addVenue(parent: Command): void {
-  const add = (name: string, about: string): Command =>
-    withSigner(parent.command(name).description(about))
-      .addOption(nodeOption())
-      .argument("<underlying>", UNDERLYING)
-      .argument("<expiry>", EXPIRY_RULE);
-  add("list", "for a key of the venue: list options and a future at once")
-    .argument("[strikes...]", "up to 64 prices, separated by spaces")
-    .option("--kinds <kinds>", "what to list at each strike: both, calls or puts; default: both")
-    .option("--future", "list the dated future too")
-    .option("--auction <time>", "trade in an auction every so often, as a vault needs from 2s on; default: continuously")
-    .option("--announce", "announce the listing, for more series than one key may list alone")
-    .action(async (underlying: string, expiry: string, strikes: string[], options: ListOptions) => {
-      const kinds = choiceOf<"both" | "calls" | "puts">(options.kinds, {
-        name: "--kinds",
-        allowed: ["both", "calls", "puts"],
-        fallback: "both",
-      });
-      const auctionMs = options.auction === undefined ? undefined : durationOf(options.auction, AUCTION);
-      const request = { underlying, expiry, strikes, kinds, future: options.future, auctionMs, announce: options.announce, prove: false };
-      const { symbols, announcement, ...receipt } = await sent((await signerOf(options)).list(request));
-      if (announcement === undefined) report(options, receipt, `listed ${symbols.join(", ")}`, { symbols });
-      else reportGoverned(options, { receipt, announcement }, ["listed", "the listing of"], symbols.join(", "));
-    });
-  add("settle", "for the venue: close all series of an expiry at their last marks, or announce that").action(
-    async (underlying: string, expiry: string, options: Options) => {
-      const governed = await sent((await signerOf(options)).settleExpiry({ underlying, expiry, prove: false }));
-      reportGoverned(options, governed, ["began to settle", "the settlement of"], `${underlying} ${expiry}`);
+export const SERIES_COMMANDS: CommandTable = {
+  "options expiries": read({
+    about: "list the expiries with their forwards and volatilities",
+    examples: ["options expiries"],
+    run: (client) => client.expiries(),
+    text: describeExpiries,
+  }),
+  "options chain": read({
+    about: "show the calls and puts at each strike",
+    input: FILTER,
+    examples: ["options chain BTC", "options chain BTC 25DEC26 --json"],
+    run: (client, { underlying, expiry }) => client.chain({ underlying, expiry }),
+    text: describeChains,
+  }),
+  "options series": read({
+    about: "list futures and options by symbol, with their marks and Greeks",
+    input: FILTER,
+    examples: ["options series BTC 25DEC26"],
+    run: async (client, { underlying, expiry }) => (await client.chain({ underlying, expiry })).flatMap(seriesIn),
+    text: describeSeries,
+  }),
+  "options portfolio": read({
+    about: "show a margin account's equity, Greeks, and positions in options, futures and perpetuals",
+    input: { ...ACCOUNT, ...OWN },
+    examples: ["options portfolio --from 1", "options portfolio ACCOUNT --subaccount 2 --json"],
+    async run(client, { account: owner, subaccount }) {
+      const portfolio = await client.portfolio({ owner, subaccount });
+      if (portfolio !== undefined) return portfolio;
+      throw usageFailure(`subaccount ${subaccount} holds no margin; deposit with: sealstone perp deposit 2000`);
     },
-  );
-}
+    text: describePortfolio,
+  }),
+  "options buy": order("buy", ["options buy 0.5 BTC-25DEC26-60000-C --from 1", "options buy 0.1 BTC-25DEC26 --price 61000 --from 1"]),
+  "options sell": order("sell", ["options sell 0.5 BTC-25DEC26-55000-P --price 1200 --from 1"]),
+  "options close": command({
+    about: "close a position with a reduce-only order",
+    input: { ...SERIES, ...ORDER, "--size <size>": "in the underlying; default: all of it" },
+    examples: ["options close BTC-25DEC26-60000-C --from 1"],
+    run: ({ series: market, size, ...input }) =>
+      reportOrder(input, async () => (await signerOf(input)).close({ ...termsOf(input), market, size })),
+  }),
+  "options cancel": send({
+    about: "cancel an order, or all orders",
+    input: {
+      "[id]": { about: "the order's id; default: all orders, also those in perpetuals", parse: orderId },
+      ...OWN,
+      "--market <series>": "a symbol or a number; default: all",
+    },
+    examples: ["options cancel --market BTC-25DEC26-55000-P --from 1"],
+    run: (client, { subaccount, market, id }) => client.cancel({ subaccount, market, ...(id === undefined ? {} : { id }), prove: false }),
+    text: (_, input) => describeCancel(input),
+  }),
+  "options list": send({
+    about: "for a key of the venue: list options and a future at once",
+    input: {
+      ...EXPIRY,
+      "[strikes...]": "up to 64 prices, separated by spaces",
+      "--kinds <kinds>": oneOf("what to list at each strike: both, calls or puts; default: both", ["both", "calls", "puts"]),
+      "--future": "list the dated future too",
+      "--auction <time>": {
+        about: "trade in an auction every so often, as a vault needs from 2s on; default: continuously",
+        parse: duration({ plainUnit: "s", minMs: 1, maxMs: 3_600_000 }),
+      },
+      "--announce": "announce the listing, for more series than one key may list alone",
+    },
+    examples: [
+      "options list BTC 25DEC26 55000 60000 65000 --future --from 0",
+      "options list BTC 25DEC26 50000 --kinds puts --auction 10s --from 0",
+    ],
+    run: (client, { underlying, expiry, strikes, kinds = "both", future, auction: auctionMs, announce }) =>
+      client.list({ underlying, expiry, strikes, kinds, future, auctionMs, announce, prove: false }),
+    text: ({ announcement, symbols }) => governedText({ announcement }, ["listed", "the listing of"], symbols.join(", ")),
+    json: ({ announcement, symbols }) => (announcement === undefined ? { symbols } : { announcement }),
+  }),
+  "options settle": send({
+    about: "for the venue: close all series of an expiry at their last marks, or announce that",
+    input: EXPIRY,
+    examples: ["options settle BTC 25DEC26 --from 0"],
+    run: (client, { underlying, expiry }) => client.settleExpiry({ underlying, expiry, prove: false }),
+    text: (result, { underlying, expiry }) => governedText(result, ["began to settle", "the settlement of"], `${underlying} ${expiry}`),
+  }),
+};

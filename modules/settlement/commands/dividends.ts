@@ -1,32 +1,40 @@
-/** `sealstone settlement dividend pay` and `dividends` (X53). */
+/** `sealstone settlement dividend pay` and `list` (X53). */
 
-import type { Command } from "commander";
-import { clientOf, orFail, sent, type TrustChoice, withTrustOptions } from "../../../node/cli/client.ts";
-import { printReceipt, type SendOptions, withSigner } from "../../../node/cli/sending.ts";
+import { KEY, required, TRUST } from "../../../node/cli/command_input.ts";
+import type { CommandTable } from "../../../node/cli/commands.ts";
 import { formatDuration, parseDuration } from "../../../node/command/duration.ts";
 import { usageFailure } from "../../../node/command/failure.ts";
-import { formatTable, type JsonChoice, printResult } from "../../../node/command/result.ts";
-import { settlement } from "../client/index.ts";
-import { signingClientOf, timeText } from "./sending.ts";
+import { formatTable } from "../../../node/command/result.ts";
+import type { SettlementClient } from "../client/index.ts";
+import { read, send, timeText } from "./sending.ts";
 
-export function addDividends(parent: Command): void {
-  withSigner(parent.command("pay"))
-    .description("for an issuer: pay a dividend to whoever holds an asset at a record time")
-    .argument("<asset>", "a symbol or a number")
-    .requiredOption("--amount <amount>", 'for all holders together, such as "50000 USD"')
-    .requiredOption("--record <time>", "such as 2027-03-31T16:00Z, or from now on, such as 2d")
-    .option("--partial", "pay although cold accounts, shards or other modules hold some of the asset, and get nothing")
-    .action(
-      async (asset: string, options: SendOptions & Readonly<Record<"amount" | "record", string>> & { readonly partial?: boolean }) => {
-        const [{ amount }, recordMs] = [options, recordMsOf(options.record, Date.now())];
-        const receipt = await sent((await signingClientOf(options)).dividend({ asset, amount, recordMs, isPartial: options.partial }));
-        printReceipt(receipt, `the holders of ${asset} at ${timeText(recordMs)} share ${amount}`, options, { recordMs, asset, amount });
+export const DIVIDEND_COMMANDS: CommandTable = {
+  "settlement dividend": { about: "pay and list dividends" },
+  "settlement dividend pay": send({
+    about: "for an issuer: pay a dividend to whoever holds an asset at a record time",
+    input: {
+      "<asset>": "a symbol or a number",
+      ...KEY,
+      "--amount <amount>": required('for all holders together, such as "50000 USD"'),
+      "--record <time>": {
+        ...required("such as 2027-03-31T16:00Z, or from now on, such as 2d"),
+        parse: (text: string) => recordMsOf(text, Date.now()),
       },
-    );
-  withTrustOptions(parent.command("list"))
-    .description("list the dividends that are not paid out yet")
-    .action((options: TrustChoice & JsonChoice) => orFail(list(options)));
-}
+      "--partial": "pay although cold accounts, shards or other modules hold some of the asset, and get nothing",
+    },
+    examples: ['settlement dividend pay ACME --amount "50000 USD" --record 2d --seed-file issuer.seed'],
+    run: (client, { asset, amount, record, partial }) => client.dividend({ asset, amount, recordMs: record, isPartial: partial }),
+    text: (_, { asset, amount, record }) => `the holders of ${asset} at ${timeText(record)} share ${amount}`,
+    json: (_, { asset, amount, record }) => ({ recordMs: record, asset, amount }),
+  }),
+  "settlement dividend list": read({
+    about: "list the dividends that are not paid out yet",
+    input: TRUST,
+    examples: ["settlement dividend list"],
+    run: (client) => client.dividends(),
+    text: describeDividends,
+  }),
+};
 
 /** A time without a zone is refused, since the issuer and the holders might read it differently. Throws CommandFailure "usage". */
 export function recordMsOf(given: string, nowMs: number): number {
@@ -40,8 +48,7 @@ export function recordMsOf(given: string, nowMs: number): number {
   return Math.ceil(ms);
 }
 
-async function list(options: TrustChoice & JsonChoice): Promise<void> {
-  const listed = await clientOf(options).use(settlement).settlement.dividends();
+function describeDividends(listed: Awaited<ReturnType<SettlementClient["dividends"]>>): string {
   const rows = listed.dividends.map((each) => [
     each.symbol,
     each.amount.text,
@@ -50,6 +57,5 @@ async function list(options: TrustChoice & JsonChoice): Promise<void> {
   ]);
   const table =
     rows.length === 0 ? "No dividend is announced." : formatTable([["asset", "amount", "record time", "status"], ...rows], { right: [1] });
-  const text = `${table}\nA record time needs a notice of ${formatDuration(listed.noticeMs)}.`;
-  printResult(listed, { json: options.json, text, pipe: "text" });
+  return `${table}\nA record time needs a notice of ${formatDuration(listed.noticeMs)}.`;
 }

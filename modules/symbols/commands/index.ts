@@ -1,21 +1,19 @@
 /** `sealstone asset list`, `create` and `name`. */
 
-import type { Command } from "commander";
 import * as z from "zod";
-import { type AssetInfo, type MarketsClient, markets, type Receipt } from "../../../client/index.ts";
-import { clientOf, sent } from "../../../node/cli/client.ts";
+import { type AssetInfo, type Catalog, markets } from "../../../client/index.ts";
+import { integer, required } from "../../../node/cli/command_input.ts";
+import { commandsOf } from "../../../node/cli/command_table.ts";
 import type { ModuleCommands } from "../../../node/cli/commands.ts";
-import { answered, nodeOption, rpcOf } from "../../../node/cli/node_option.ts";
-import { fromOption, readSigner, type SignerChoice } from "../../../node/cli/testnet_account.ts";
+import { readCatalog } from "../../../node/cli/trading.ts";
 import { HELP_GROUPS } from "../../../node/command/help_groups.ts";
-import { integerOf } from "../../../node/command/options.ts";
-import { formatTable, type JsonChoice, printResult } from "../../../node/command/result.ts";
+import { formatTable } from "../../../node/command/result.ts";
 import { strict } from "../../../node/config/named_modules.ts";
 import { listField, type PlanForm, whole } from "../../../node/config/plan_values.ts";
 import { formatSymbolList, isSymbol, parseSymbolList, SYMBOL_RULE, skeletonOf } from "../../../types/assets/symbols.ts";
 import { InputError } from "../../../types/assets/units.ts";
 
-type Options = SignerChoice & JsonChoice;
+const { read, send } = commandsOf((client) => client.use(markets).markets);
 
 const planForm: PlanForm<{ readonly assets: string }> = {
   fields: {
@@ -43,47 +41,37 @@ const planForm: PlanForm<{ readonly assets: string }> = {
 export const commands: ModuleCommands = {
   planForm,
   planDefaults: () => ({ assets: "" }),
-  add,
-  examples: {
-    "asset list": ["asset list"],
-    "asset create": ["asset create SOL --decimals 9 --from 0"],
-    "asset name": ["asset name 2 ETH --seed-file registrar.seed"],
+  table: {
+    asset: { about: "list the assets, create one, or give one a symbol", group: HELP_GROUPS.application },
+    "asset list": read({
+      about: "list the assets with their symbols, decimals and issuers",
+      examples: ["asset list"],
+      run: (_, input) => readCatalog(input),
+      text: describeAssets,
+      json: ({ feeAsset, assets }) => ({ feeAsset, assets }),
+    }),
+    "asset create": send({
+      about: "register an asset with you as its issuer; you issue it by paying it",
+      input: {
+        "[symbol]": `${SYMBOL_RULE}; only the registrar can give one`,
+        "--decimals <digits>": { ...required("digits after the decimal point, from 0 to 38"), parse: integer(0, 38) },
+        "--number <number>": { about: "the asset's number; default: the lowest free one", parse: integer(0, 2 ** 32 - 1) },
+      },
+      examples: ["asset create SOL --decimals 9 --from 0"],
+      run: (client, { symbol, decimals, number }) => client.createAsset({ symbol, decimals, asset: number, prove: false }),
+      text: (asset) => `created ${describeAsset(asset)}`,
+    }),
+    "asset name": send({
+      about: "for the registrar: give an asset a symbol, or another one",
+      input: { "<asset>": "its number or its present symbol", "<symbol>": SYMBOL_RULE },
+      examples: ["asset name 2 ETH --seed-file registrar.seed"],
+      run: (client, { asset, symbol }) => client.nameAsset({ asset, symbol, prove: false }),
+      text: (asset) => `named ${describeAsset(asset)}`,
+    }),
   },
 };
 
-function add(program: Command): void {
-  const asset = program
-    .command("asset")
-    .description("list the assets, create one, or give one a symbol")
-    .helpGroup(HELP_GROUPS.application);
-  const signed = (name: string, about: string): Command =>
-    asset
-      .command(name)
-      .description(about)
-      .option("--seed-file <file>", "your account, as `sealstone account create` makes it; default: SEALSTONE_SEED")
-      .addOption(fromOption())
-      .addOption(nodeOption());
-  asset.command("list").description("list the assets with their symbols, decimals and issuers").addOption(nodeOption()).action(list);
-  signed("create", "register an asset with you as its issuer; you issue it by paying it")
-    .argument("[symbol]", `${SYMBOL_RULE}; only the registrar can give one`)
-    .requiredOption("--decimals <digits>", "digits after the decimal point, from 0 to 38")
-    .option("--number <number>", "the asset's number; default: the lowest free one")
-    .action(async (symbol: string | undefined, options: Options & { readonly decimals: string; readonly number?: string }) => {
-      const decimals = integerOf(options.decimals, { name: "--decimals", min: 0, max: 38, fallback: 0 });
-      const number =
-        options.number === undefined ? undefined : integerOf(options.number, { name: "--number", min: 0, max: 2 ** 32 - 1, fallback: 0 });
-      report(options, "created", await sent((await marketsOf(options)).createAsset({ symbol, decimals, asset: number, prove: false })));
-    });
-  signed("name", "for the registrar: give an asset a symbol, or another one")
-    .argument("<asset>", "its number or its present symbol")
-    .argument("<symbol>", SYMBOL_RULE)
-    .action(async (name: string, symbol: string, options: Options) => {
-      report(options, "named", await sent((await marketsOf(options)).nameAsset({ asset: name, symbol, prove: false })));
-    });
-}
-
-async function list(options: Options): Promise<void> {
-  const { feeAsset, assets } = answered(await rpcOf(options).catalog(), options);
+function describeAssets({ feeAsset, assets }: Catalog): string {
   const rows = assets.map(({ asset, symbol, isNamed, decimals, issuer }) => [
     String(asset),
     isNamed ? symbol : "-",
@@ -91,13 +79,8 @@ async function list(options: Options): Promise<void> {
     issuer,
     asset === feeAsset ? "pays fees" : "",
   ]);
-  const text = formatTable([["#", "symbol", "decimals", "issuer"], ...rows], { right: [0, 2] });
-  printResult({ feeAsset, assets }, { json: options.json, text, pipe: "text" });
+  return formatTable([["#", "symbol", "decimals", "issuer"], ...rows], { right: [0, 2] });
 }
 
-const marketsOf = async (options: Options): Promise<MarketsClient> => clientOf(options, await readSigner(options)).use(markets).markets;
-
-function report({ json }: Options, verb: string, { receipt: { hash, height }, ...asset }: AssetInfo & { readonly receipt: Receipt }): void {
-  const name = asset.isNamed ? `${asset.symbol} (asset ${asset.asset})` : asset.symbol;
-  printResult({ ...asset, hash, height }, { json, text: `Block ${height}: ${verb} ${name} with ${asset.decimals} decimals`, pipe: "text" });
-}
+const describeAsset = ({ isNamed, symbol, asset, decimals }: AssetInfo): string =>
+  `${isNamed ? `${symbol} (asset ${asset})` : symbol} with ${decimals} decimals`;

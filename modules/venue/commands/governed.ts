@@ -4,15 +4,12 @@ import { printReceipt } from "../../../node/cli/sending.ts";
 import type { JsonChoice } from "../../../node/command/result.ts";
 import type { Governed } from "../client/govern.ts";
 
-export function reportGoverned(
-  options: JsonChoice,
-  { receipt, announcement }: Governed,
-  [done, planned]: readonly [string, string],
-  what: string,
-): void {
-  const text =
-    announcement === undefined
-      ? `${done} ${what}`
-      : `announced ${planned} ${what} as number ${announcement.announcement}; see: sealstone venue show`;
-  printReceipt(receipt, text, options, { announcement });
+/** `verbs` are the words for what was done and for what was announced, such as "listed" and "the listing of". */
+export function governedText({ announcement }: Pick<Governed, "announcement">, verbs: readonly [string, string], what: string): string {
+  if (announcement === undefined) return `${verbs[0]} ${what}`;
+  return `announced ${verbs[1]} ${what} as number ${announcement.announcement}; see: sealstone venue show`;
+}
+
+export function reportGoverned(options: JsonChoice, governed: Governed, verbs: readonly [string, string], what: string): void {
+  printReceipt(governed.receipt, governedText(governed, verbs, what), options, { announcement: governed.announcement });
 }
