@@ -46,10 +46,19 @@ export {
   openBrowserChannelStore,
 } from "../modules/channels/client/index.ts";
 export type { CustodyTerms } from "../modules/custody/client/context.ts";
+export type { ContractLocation, ContractStage, ContractSummary, EvmProvider } from "../modules/custody/client/contract.ts";
 export type { WithdrawalReceipt, WithdrawalRequest } from "../modules/custody/client/customer.ts";
+export { EvmError, type EvmErrorCode } from "../modules/custody/client/evm_error.ts";
 export type { DepositPage, DepositView, WithdrawalPage, WithdrawalView } from "../modules/custody/client/history.ts";
 export { type CustodyClient, custody } from "../modules/custody/client/index.ts";
 export type { CustodyStatus, OpenWithdrawal, WithdrawalSignatures } from "../modules/custody/client/reads.ts";
+export {
+  type CustodyWallet,
+  custodyWallet,
+  type LoggedDeposit,
+  type WalletDeposit,
+  type WalletDepositStage,
+} from "../modules/custody/client/wallet.ts";
 export type { LogReport, WitnessOutcome } from "../modules/custody/client/witness.ts";
 export { type GuardLimits, type GuardReceipt, type GuardsClient, guards, type ProtectionTerms } from "../modules/guards/client/index.ts";
 export type { GuardStatus, GuardsOverview, PauseView, ProtectionView } from "../modules/guards/client/views.ts";

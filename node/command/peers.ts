@@ -15,7 +15,7 @@ export interface Peer {
   readonly version: string;
   /** Completes "needed for". */
   readonly use: string;
-  /** Results that nodes must agree on depend on the version, so no other one is loaded. */
+  /** Results that nodes must agree on, or a contract's bytecode, depend on the version, so no other one is loaded. */
   readonly isExact?: true;
   /** The id of the module whose nodes need it. */
   readonly moduleId?: number;
@@ -41,6 +41,10 @@ export const PEERS: readonly Peer[] = [
   { name: "fast-xml-parser", version: "5.12.2", use: "bank statements in XML" },
   { name: "pg", version: "8.23.1", use: "books in PostgreSQL" },
   { name: "ccxt", version: "4.5.92", use: "sealstone/ccxt" },
+  { name: "viem", version: "2.58.13", use: "signing for an EVM chain" },
+  { name: "solc", version: "0.8.39", use: "compiling the custody contract", isExact: true },
+  { name: "@openzeppelin/contracts", version: "5.7.0", use: "compiling the custody contract", isExact: true },
+  { name: "@foundry-rs/anvil", version: "1.7.1", use: "a testnet with custody" },
 ];
 
 export const PEERS_VARIABLE = "SEALSTONE_PEERS";

@@ -8,7 +8,7 @@ import { PROJECT_ROOT } from "../../node/command/runtimes.ts";
 import { buildPage } from "../../node/dashboard/files.ts";
 
 export const TARGET = join(PROJECT_ROOT, "dist");
-const ASSETS = [".as", ".rs", ".toml", ".yaml", ".css", ".js", ".html", ".schema.json"];
+const ASSETS = [".as", ".rs", ".sol", ".toml", ".yaml", ".css", ".js", ".html", ".schema.json"];
 
 /** Whether this is `npm ci` in a checkout, which runs from its sources. npm prepares a package in another directory than the one it was
  *  called in. */

@@ -1,0 +1,100 @@
+/** Compares the module with the contract: their logs, their witnesses, and whether the balance covers all that is owed. */
+
+import { formatUnits } from "../../../../types/assets/units.ts";
+import type { ContractReader, ContractSettings, ContractSummary, EvmProvider } from "../../client/contract.ts";
+import { decimalsOf, PAGE_MAX, readContract } from "../../client/contract.ts";
+import { EvmError } from "../../client/evm_error.ts";
+import type { CustodyClient } from "../../client/index.ts";
+import type { CustodyStatus } from "../../client/reads.ts";
+import { firstLogHashOf } from "../../crypto/hashes.ts";
+import type { LogHead } from "../../wire/log.ts";
+
+/** Both sides are one node's word. Amounts without a symbol are in smallest units. */
+export interface CustodyAudit {
+  /** The logs agree, and `surplus` is not below 0. */
+  readonly booksAgree: boolean;
+  readonly settingsAgree: boolean;
+  /** The contract's balance less supply, waiting credits, unpaid withdrawals, and what the entries not yet applied will add to these. */
+  readonly surplus: bigint;
+  /** If the logs differ: the last entry that they share, which a repair names (CU13). Undefined also if the module has not kept it. */
+  readonly lastShared: LogHead | undefined;
+  /** Sentences for people. Empty if all is well. */
+  readonly problems: readonly string[];
+  readonly chain: CustodyStatus;
+  readonly contract: ContractSummary & {
+    readonly witnesses: readonly string[];
+    readonly watchers: readonly string[];
+    readonly proposed: ContractSettings | undefined;
+  };
+}
+
+interface Sources {
+  readonly custody: Pick<CustodyClient, "status" | "logHashAt">;
+  readonly evm: EvmProvider;
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** What `sealstone custody status` shows. Throws ClientError or EvmError if a side cannot be read. */
+export async function auditCustody(sources: Sources): Promise<CustodyAudit> {
+  const { custody, evm, signal } = sources;
+  // The module follows the contract, so it is read first.
+  const chain = await custody.status({ signal });
+  const reader = readContract(evm, chain);
+  const summary = await reader.summary();
+  const { proposed, ...roles } = await reader.roles();
+  const contract = { ...summary, ...roles, proposed: summary.changeAtMs === undefined ? undefined : proposed };
+  const isSameLog = summary.count >= chain.count && (await hashAt(reader, chain.count)) === chain.logHash;
+  const lastShared = isSameLog ? undefined : await findLastShared(sources, reader, chain, Math.min(chain.count, summary.count));
+  const from = isSameLog ? chain.count : summary.count;
+  const surplus = summary.balance - chain.liabilities.units - (await netOf(reader, { from, to: summary.count, signal }));
+  const shown = (units: bigint): string => `${formatUnits(units, chain.decimals)} ${chain.symbol}`;
+  const shared = lastShared === undefined ? "" : ` They agree up to entry ${lastShared.count}, with the hash ${lastShared.logHash}.`;
+  const books = [
+    !isSameLog && `The module has applied entries that this EVM node does not have.${shared} Check with a second EVM node before a repair.`,
+    surplus < 0n && `The contract holds ${shown(-surplus)} less than is owed.`,
+  ];
+  const decimals = await decimalsOf(evm, summary.token);
+  const addresses = chain.witnesses.map(({ address }) => address).sort();
+  const settings = [
+    addresses.join() !== roles.witnesses.join() && "The contract and the module have different witnesses.",
+    decimals !== chain.decimals && `The token has ${decimals} decimals, and ${chain.symbol} has ${chain.decimals}.`,
+    chain.withdrawalMax.units > summary.dailyLimit &&
+      `A withdrawal may take ${chain.withdrawalMax.text}, but the contract never pays more than ${shown(summary.dailyLimit)}.`,
+  ];
+  const others = [summary.isPaused && "The contract is paused.", roles.watchers.length === 0 && "No watcher has the right to pause."];
+  const problems = [...books, ...settings, ...others].filter((each) => each !== false);
+  return { booksAgree: !books.some(Boolean), settingsAgree: !settings.some(Boolean), surplus, lastShared, problems, chain, contract };
+}
+
+async function hashAt(reader: ContractReader, count: number): Promise<string> {
+  const { logHash } = await reader.entries({ after: count, max: 0, at: "latest" });
+  if (logHash === undefined) throw behind();
+  return logHash;
+}
+
+/** The deposits less the payments among the entries after `from`, up to `to`. */
+async function netOf(reader: ContractReader, { from, to, signal }: Record<"from" | "to", number> & Pick<Sources, "signal">) {
+  let net = 0n;
+  for (let after = from; after < to; ) {
+    signal?.throwIfAborted();
+    const { entries } = await reader.entries({ after, max: Math.min(PAGE_MAX, to - after), at: "latest" });
+    if (entries.length === 0) throw behind();
+    for (const { kind, amount } of entries) net += kind === "deposit" ? amount : -amount;
+    after += entries.length;
+  }
+  return net;
+}
+
+/** A binary search, since a hash covers all entries before it. Entries that the module no longer keeps are its oldest. */
+async function findLastShared({ custody, signal }: Sources, reader: ContractReader, chain: CustodyStatus, countMax: number) {
+  let shared: LogHead | undefined = { count: 0, logHash: firstLogHashOf(chain) };
+  for (let [low, high] = [1, countMax]; low <= high; ) {
+    const count = Math.floor((low + high) / 2);
+    const logHash = await custody.logHashAt(count, { signal });
+    if (logHash !== undefined && logHash !== (await hashAt(reader, count))) high = count - 1;
+    else [shared, low] = [logHash === undefined ? undefined : { count, logHash }, count + 1];
+  }
+  return shared;
+}
+
+const behind = (): EvmError => new EvmError("behind", "The EVM node's log became shorter while it was read. Try again.");

@@ -1,0 +1,40 @@
+/** The calldata of the contract's functions, for relayers, watchers and the owner's multisig. */
+
+import { addressOf, type ContractSettings } from "../../client/contract.ts";
+import { EvmError, REFUSALS } from "../../client/evm_error.ts";
+import { calldataOf } from "../../crypto/abi.ts";
+import { WITNESSES_MAX } from "../../wire/terms.ts";
+import type { SignedWithdrawal } from "../../wire/typed_data.ts";
+import { loadLibrary } from "./libraries.ts";
+
+export function encodeCall(signature: string, ...args: readonly unknown[]): string {
+  const { parseAbi, encodeFunctionData } = loadLibrary("viem/utils");
+  return encodeFunctionData({ abi: parseAbi([`function ${signature}`]), args });
+}
+
+/** `signatures` are in ascending order of their signers. */
+export const requestCall = ({ id, to, amount, count, logHash }: SignedWithdrawal, signatures: readonly string[]): string =>
+  encodeCall("request((bytes32,address,uint256,uint64,bytes32),bytes[])", [`0x${id}`, to, amount, count, `0x${logHash}`], signatures);
+
+export const payCall = (id: string): string => calldataOf("pay(bytes32)", id);
+export const pauseCall = (id: string): string => calldataOf("pause(bytes32)", id);
+
+/** The calldata that the contract's owner sends to it. The functions throw EvmError "badInput". */
+export const ownerCalls = {
+  pause: (): string => pauseCall("0"),
+  resume: (): string => calldataOf("resume()"),
+  renewWatcher: (watcher: string): string => calldataOf("setWatcher(address,bool)", addressOf(watcher, "A watcher"), true),
+  removeWatcher: (watcher: string): string => calldataOf("setWatcher(address,bool)", addressOf(watcher, "A watcher"), false),
+  propose: (settings: ContractSettings): string => encodeCall("propose((uint128,uint128,address[]))", settingsTupleOf(settings)),
+  cancel: (): string => calldataOf("cancel()"),
+  enact: (): string => calldataOf("enact()"),
+};
+
+/** Sorts the witnesses, as the contract wants them. */
+export function settingsTupleOf({ dailyLimit, depositMin, witnesses }: ContractSettings): readonly unknown[] {
+  const sorted = witnesses.map((each) => addressOf(each, "A witness")).sort();
+  const isAmount = (amount: bigint): boolean => amount > 0n && amount < 2n ** 128n;
+  const isList = sorted.length > 0 && sorted.length <= WITNESSES_MAX && new Set(sorted).size === sorted.length;
+  if (!isList || !isAmount(dailyLimit) || !isAmount(depositMin)) throw new EvmError("badInput", REFUSALS.BadSettings);
+  return [dailyLimit, depositMin, sorted];
+}

@@ -1,0 +1,56 @@
+/** Deploys the custody contract. */
+
+import { addressOf, ask, type ContractSettings, decimalsOf, type EvmProvider, quantityOf } from "../../client/contract.ts";
+import { EvmError } from "../../client/evm_error.ts";
+import { untilMined } from "../../client/wallet.ts";
+import type { Deployment } from "../../wire/typed_data.ts";
+import { settingsTupleOf } from "./calls.ts";
+import { type Artifact, compile, compilerInputOf } from "./compile.ts";
+import { loadLibrary } from "./libraries.ts";
+
+/** Amounts are in the token's smallest units. */
+export interface NewContract extends ContractSettings {
+  /** The address that pays for the deployment. It keeps no right. */
+  readonly from: string;
+  readonly token: string;
+  readonly owner: string;
+  readonly watchers: readonly string[];
+  /** From a request to its payment, in whole seconds. Default: 20 minutes. */
+  readonly payDelayMs?: number | undefined;
+  /** From the owner's proposal to its effect, in whole seconds. Default: 48 hours. */
+  readonly changeDelayMs?: number | undefined;
+  /** Gets the transaction's hash before it is mined. */
+  readonly onSent?: ((transaction: string) => void) | undefined;
+}
+
+export const PAY_DELAY_MS = 20 * 60_000;
+export const CHANGE_DELAY_MS = 48 * 3_600_000;
+
+/** Compiles the contract's source and deploys it through a wallet, such as that of `withEvmSigner`. Throws EvmError. */
+export const deployCustody = (wallet: EvmProvider, terms: NewContract): Promise<Deployment> =>
+  deployCompiled(wallet, terms, () => compile(compilerInputOf("Custody.sol")).Custody as Artifact);
+
+export async function deployCompiled(wallet: EvmProvider, terms: NewContract, artifactOf: () => Artifact): Promise<Deployment> {
+  const { payDelayMs = PAY_DELAY_MS, changeDelayMs = CHANGE_DELAY_MS } = terms;
+  const delays = [payDelayMs / 1_000, changeDelayMs / 1_000];
+  if (!delays.every((seconds) => Number.isInteger(seconds) && seconds > 0 && seconds < 2 ** 32))
+    throw new EvmError("badInput", "The delays must be whole seconds above 0.");
+  const [token, owner] = [addressOf(terms.token, "The token"), addressOf(terms.owner, "The owner")];
+  const args = [token, owner, ...delays, settingsTupleOf(terms), terms.watchers.map((each) => addressOf(each, "A watcher"))];
+  // Fails for an address that is no token, before the compiler runs.
+  await decimalsOf(wallet, token);
+  return deployArtifact(wallet, artifactOf(), { ...terms, args });
+}
+
+export async function deployArtifact(
+  wallet: EvmProvider,
+  artifact: Artifact,
+  { from, onSent, args }: Pick<NewContract, "from" | "onSent"> & { readonly args: readonly unknown[] },
+): Promise<Deployment> {
+  const chainId = quantityOf(await ask(wallet, "eth_chainId"));
+  const data = loadLibrary("viem/utils").encodeDeployData({ ...artifact, args });
+  const transaction = String(await ask(wallet, "eth_sendTransaction", { from, data, chainId: `0x${chainId.toString(16)}` }));
+  onSent?.(transaction);
+  const { contractAddress } = await untilMined(wallet, transaction);
+  return { evmChainId: Number(chainId), contract: addressOf(String(contractAddress), "The new contract") };
+}

@@ -1,0 +1,86 @@
+/** What a witness, a relayer and a watcher have in common: tasks that are repeated independently, and that store nothing. So one that fails
+ *  or hangs delays no other, and the process may be killed at any time. */
+
+import { ClientError } from "../../../../client/modules/errors.ts";
+import { pause } from "../../../../node/command/pause.ts";
+import type { CustodyTerms } from "../../client/context.ts";
+import { type ContractReader, type EvmProvider, readContract } from "../../client/contract.ts";
+import { EvmError } from "../../client/evm_error.ts";
+import type { CustodyClient } from "../../client/index.ts";
+import type { Readings } from "../../node/service_metrics.ts";
+import type { EvmSigner } from "./signer.ts";
+
+export interface ServiceOptions {
+  /** `createClient({ url, chainId }).use(custody).custody`. Only a witness's client needs an account. */
+  readonly custody: CustodyClient;
+  readonly evm: EvmProvider;
+  readonly signer: EvmSigner;
+  /** Gets a line for each thing that is sent, and when a task begins to fail or works again. */
+  readonly log: (line: string) => void;
+}
+
+/** A witness, a relayer or a watcher. `runService` runs it. */
+export interface Service {
+  /** Each throws EvmError or ClientError if it has to be tried again. */
+  readonly tasks: Readonly<Record<string, (signal: AbortSignal) => Promise<void>>>;
+  readonly readings: Readings;
+  readonly failing: Map<string, boolean>;
+  readonly log: ServiceOptions["log"];
+}
+
+export const INTERVAL_MS = 5_000;
+const ATTEMPT_MS_MAX = 120_000;
+const REPEAT_LOG_MS = 60_000;
+
+/** Repeats the service's tasks until the signal aborts. `intervalMs` is the pause after each attempt, by default 5 seconds. */
+export async function runService(
+  { tasks, failing, log }: Service,
+  { signal: stop, intervalMs = INTERVAL_MS }: { readonly signal: AbortSignal; readonly intervalMs?: number | undefined },
+): Promise<void> {
+  const crashed = new AbortController();
+  const signal = AbortSignal.any([stop, crashed.signal]);
+  async function repeat(name: string, task: Service["tasks"][string]): Promise<void> {
+    for (let loggedMs = -Infinity; !signal.aborted; await pause(intervalMs, signal)) {
+      const attempt = AbortSignal.any([signal, AbortSignal.timeout(ATTEMPT_MS_MAX)]);
+      try {
+        await task(attempt);
+        if (failing.get(name) === true) log(`${name}: works again`);
+        failing.set(name, false);
+      } catch (error) {
+        if (signal.aborted) return;
+        if (!(error instanceof EvmError || error instanceof ClientError || error === attempt.reason)) return crashed.abort(error);
+        if (failing.get(name) !== true || performance.now() - loggedMs >= REPEAT_LOG_MS) {
+          log(`${name}: ${(error as Error).message}`);
+          loggedMs = performance.now();
+        }
+        failing.set(name, true);
+      }
+    }
+  }
+  await Promise.all(Object.entries(tasks).map(([name, task]) => repeat(name, task)));
+  crashed.signal.throwIfAborted();
+}
+
+/** Proves where the contract is, which never changes. So a watcher that has started once needs no Sealstone node in order to pause. */
+export function locator({ custody, evm }: Pick<ServiceOptions, "custody" | "evm">) {
+  let found: { readonly terms: CustodyTerms; readonly reader: ContractReader } | undefined;
+  return async (signal: AbortSignal) => {
+    if (found !== undefined) return found;
+    const terms = await custody.terms({ signal });
+    found = { terms, reader: readContract(evm, terms) };
+    return found;
+  };
+}
+
+/** Works on a few items at a time. After an error it goes on with the others, and throws the first one at the end. */
+export async function eachOf<Item>(items: readonly Item[], signal: AbortSignal, work: (item: Item) => Promise<void>): Promise<void> {
+  const errors: unknown[] = [];
+  const queue = items.values();
+  async function drain(): Promise<void> {
+    for (const item of queue) if (!signal.aborted) await work(item).catch((error: unknown) => errors.push(error));
+  }
+  await Promise.all(Array.from({ length: AT_ONCE }, drain));
+  if (errors.length > 0) throw errors[0];
+}
+
+const AT_ONCE = 8;

@@ -1,0 +1,72 @@
+/** A witness. CU3: it reports the contract's log as its EVM node has finalized it. CU7: it signs the withdrawals that it can prove at its
+ *  Sealstone node. */
+
+import { decimalsOf } from "../../client/contract.ts";
+import { EvmError } from "../../client/evm_error.ts";
+import type { WithdrawalSignatures } from "../../client/reads.ts";
+import { logHashesOf } from "../../crypto/hashes.ts";
+import type { Readings } from "../../node/service_metrics.ts";
+import { REPORT_ENTRIES_MAX } from "../../wire/terms.ts";
+import { typedDataOf } from "../../wire/typed_data.ts";
+import { eachOf, locator, type Service, type ServiceOptions } from "./service.ts";
+import { addressOfSigner } from "./signer.ts";
+
+const SIGNED_AT_ONCE_MAX = 256;
+
+/** A witness, for `runService`. `account` is that of its client. */
+export function createWitness(options: ServiceOptions & { readonly account: string }): Service {
+  const { custody, evm, signer, account, log } = options;
+  const locate = locator(options);
+  const readings: Readings = {};
+  let decimals: number | undefined;
+
+  async function report(signal: AbortSignal): Promise<void> {
+    const { terms, reader } = await locate(signal);
+    decimals ??= await decimalsOf(evm, (await reader.summary()).token);
+    if (decimals !== terms.decimals)
+      throw new EvmError("badInput", `The token has ${decimals} decimals and ${terms.symbol} has ${terms.decimals}, so nothing is reported.`);
+    // A full report that was applied is followed by the next one at once.
+    for (let reportedAfter = -1; ; ) {
+      const { count, logHash } = await custody.status({ signal });
+      readings.witness_applied_entries = count;
+      if (count <= reportedAfter) return;
+      // CU39: there is no fallback to a later block, whatever the node says about this one.
+      const page = await reader.entries({ after: count, max: REPORT_ENTRIES_MAX, at: "finalized" });
+      readings.witness_finalized_entries = page.count;
+      readings.witness_finalized_timestamp_seconds = page.timeMs / 1_000;
+      // The other witnesses' nodes are ahead of ours.
+      if (page.logHash === undefined) return;
+      if (page.logHash !== logHash)
+        throw new EvmError("otherLog", `The contract and the module have different logs at entry ${count}. Run \`sealstone custody status\`.`);
+      const { entries } = page;
+      if (entries.length === 0) return;
+      if (logHashesOf(logHash, entries).at(-1) !== entries.at(-1)?.logHash)
+        throw new EvmError("unanswered", "The EVM node sent entries that do not match their hashes.");
+      const outcome = await custody.report({ count, logHash, entries }, { signal });
+      if (outcome !== "known") log(`reported the entries ${count + 1} to ${count + entries.length}`);
+      if (entries.length < REPORT_ENTRIES_MAX) return;
+      reportedAfter = count;
+    }
+  }
+
+  async function sign(signal: AbortSignal): Promise<void> {
+    const { terms } = await locate(signal);
+    const { witnesses, round, height } = await custody.status({ signal });
+    const listed = witnesses.find((each) => each.account === account)?.address;
+    if (listed === undefined) throw new EvmError("badInput", `The account ${account} is no witness. An upgrade plan sets the list.`);
+    // Only the first signature is free, so it is not wasted on a wrong key.
+    if (listed !== addressOfSigner(signer))
+      throw new EvmError("badInput", `The chain lists this witness with the address ${listed}, but its EVM key has ${signer.address}.`);
+    const unsigned: WithdrawalSignatures[] = [];
+    for await (const each of custody.open({ unsignedBy: account, signal })) if (unsigned.push(each) === SIGNED_AT_ONCE_MAX) break;
+    await eachOf(unsigned, signal, async ({ id }) => {
+      // The list is the node's word, so only the proven record is signed. One from before this round may have been repaired since.
+      const { value: record } = await custody.proveWithdrawal(id, { minHeight: height, signal });
+      if (record === undefined) return;
+      const signature = await signer.signTypedData(typedDataOf(terms, record));
+      if ((await custody.sign({ id, round, signature }, { signal })) !== "known") log(`signed the withdrawal ${id}`);
+    });
+  }
+
+  return { tasks: { report, sign }, readings, failing: new Map(), log };
+}

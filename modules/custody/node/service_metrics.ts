@@ -1,0 +1,56 @@
+/** The Prometheus metrics of a witness, a relayer and a watcher. They are programs of their own, so each serves its own. */
+
+import { once } from "node:events";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
+import { Registry } from "prom-client";
+import { CommandFailure, messageOf } from "../../../node/command/failure.ts";
+import { metricKindsOf } from "../../../node/rpc/metrics/metric_kinds.ts";
+
+/** Gauges. Each name gets the prefix `sealstone_custody_`. */
+export const SERVICE_METRICS = {
+  witness_applied_entries: "Entries of the log that the witness's node has applied",
+  witness_finalized_entries: "Entries that are finalized at the witness's EVM node",
+  witness_finalized_timestamp_seconds: "The time of that finalized block",
+  paused: "1 while the contract is paused",
+  books_agree: "1 if the logs agree and the contract's balance covers all that is owed",
+  settings_agree: "1 if the contract and the module have the same witnesses, decimals and a matching limit",
+  change_proposed: "1 while the owner's proposal waits or may be enacted",
+  log_alarms: "Entries that the module could not apply, such as a payment without a record",
+  may_pause: "1 if this watcher has its right to pause",
+  unmatched_requests: "Pending requests for which the watcher has proven no record",
+  oldest_withdrawal_timestamp_seconds: "When the oldest unpaid withdrawal was made",
+  ether_balance: "The ether that this relayer or watcher has for gas",
+} as const;
+
+/** What a service has last observed. A value is absent until then. */
+export type Readings = { -readonly [Name in keyof typeof SERVICE_METRICS]?: number | undefined };
+
+export interface MetricsSource {
+  readonly readings: Readings;
+  /** By the name of the task. */
+  readonly failing: ReadonlyMap<string, boolean>;
+}
+
+/** Serves `GET /metrics`. Throws CommandFailure "environment" if it cannot listen. */
+export async function serveMetrics(
+  { readings, failing }: MetricsSource,
+  { host, port }: { readonly host: string; readonly port: number },
+): Promise<{ readonly port: number; close(): void }> {
+  const registry = new Registry();
+  const { gauge } = metricKindsOf(registry);
+  for (const [name, help] of Object.entries(SERVICE_METRICS)) gauge(`custody_${name}`, help, () => readings[name as keyof Readings]);
+  const tasks = () => [...failing].map(([task, isFailing]) => [{ task }, Number(isFailing)] as const);
+  gauge("custody_task_failing", "1 if the task's last attempt has failed", tasks, ["task"]);
+  const server = createServer((request, response) => {
+    if (request.url?.split("?")[0] !== "/metrics") response.writeHead(404).end();
+    else void registry.metrics().then((text) => response.writeHead(200, { "content-type": registry.contentType }).end(text));
+  });
+  server.maxConnections = 32;
+  try {
+    await once(server.listen({ host, port }), "listening");
+  } catch (cause) {
+    throw new CommandFailure("environment", `the metrics cannot be served: ${messageOf(cause)}`, { cause });
+  }
+  return { port: (server.address() as AddressInfo).port, close: () => server.close().closeAllConnections() };
+}
