@@ -12,6 +12,7 @@ import { blobs } from "./blobs/api.ts";
 import { bridges } from "./bridges/api.ts";
 import { builders } from "./builders/api.ts";
 import { channels } from "./channels/api.ts";
+import { custody } from "./custody/api.ts";
 import { fastFinality } from "./fast_finality/api.ts";
 import { fees } from "./fees/api.ts";
 import { guards } from "./guards/api.ts";
@@ -250,6 +251,12 @@ export const MODULES: readonly ModuleEntry[] = [
     changes: () => import("./hidden/commands/venue_changes.ts"),
     node: () => import("./hidden/node/index.ts"),
     sim: () => import("./hidden/sim/index.ts"),
+  },
+  {
+    api: custody,
+    state: () => import("./custody/state/index.ts"),
+    node: () => import("./custody/node/index.ts"),
+    sim: () => import("./custody/sim/index.ts"),
   },
   { api: fastFinality, state: () => import("./fast_finality/state/index.ts") },
   {

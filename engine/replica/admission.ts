@@ -76,7 +76,7 @@ export function admit(context: Context, transaction: ParsedTransaction, part: Ur
   if (transaction.readinessProof !== undefined) return admitAnswer(context, transaction);
   const added = transaction.sealed === undefined ? addOpen(context, transaction, part) : addSealed(context, transaction);
   if (!added.ok) return added.refusal;
-  if (claimsToBeFree(transaction)) context.sealing?.freeWaiting.add(transaction.hash);
+  if (claimsToBeFree(transaction)) context.freeWaiting.add(transaction.hash);
   for (const evicted of added.evicted) {
     keepDropped(context, evicted);
     context.outbox.effects.push({ type: "dropped", hash: evicted.hash, refusal: POOL_REFUSALS.evicted });

@@ -4,7 +4,7 @@
 import type { Consensus, ConsensusInput, ConsensusTimer } from "../../consensus/interface.ts";
 import type { Application } from "../../types/application.ts";
 import type { Block } from "../../types/blocks/block.ts";
-import type { BlockHash, Height, MonotonicMs, TimestampMs, View } from "../../types/ids.ts";
+import type { BlockHash, Height, MonotonicMs, TimestampMs, TransactionHash, View } from "../../types/ids.ts";
 import { BLOCK_TIME_DRIFT_MS_MAX } from "../../types/limits.ts";
 import type { PeerKey, PenaltyReason } from "../../types/sender.ts";
 import type { SyncRequest } from "../../types/sync/sync_request.ts";
@@ -62,6 +62,8 @@ export interface Context {
   /** Kept on every chain, since an upgrade plan may allow bids at any height. */
   readonly builders: Builders;
   readonly pool: OpenPool;
+  /** MK41: free transactions that wait in the open pool. */
+  readonly freeWaiting: Set<TransactionHash>;
   readonly batches: BatchPool;
   readonly urgent: UrgentPool;
   readonly backlog: BacklogTracker;

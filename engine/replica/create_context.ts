@@ -95,6 +95,7 @@ export function createContext(options: ReplicaOptions, feed: (input: ConsensusIn
     parse,
     plain: plainReaderOf(application),
     pool,
+    freeWaiting: new Set(),
     batches,
     urgent,
     backlog: new Backlog(() => context),

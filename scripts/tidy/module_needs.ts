@@ -35,6 +35,7 @@ const EXCEPTIONS: Readonly<Record<string, readonly string[]>> = {
   "members/": ["compat"],
   // Simulations build whole chains, or account for what other modules do on them.
   "margin/sim/": ["builders", "options", "lending", "guards", "revision"],
+  "custody/sim/": ["rent", "revision"],
   "hidden/sim/": ["revision"],
   "guards/sim/": ["bridges", "programs"],
   "fees/sim/": ["markets", "rent"],

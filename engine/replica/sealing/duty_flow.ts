@@ -7,8 +7,8 @@ import { armTimer, type Context } from "../context.ts";
 /** At the start, and whenever blocks were executed or proven. */
 export function advanceDuties(context: Context): void {
   const { sealing, application, blocks, pool, outbox } = context;
-  if (sealing === undefined) return;
   dropLateTransactions(context);
+  if (sealing === undefined) return;
   const { keygen, suite, sign, self } = sealing;
   const { secretShare } = keygen;
   const validator = self === undefined ? undefined : context.epochContext.validators.set.validators[self]?.ed25519PublicKey;
@@ -23,7 +23,7 @@ export function advanceDuties(context: Context): void {
     const parsed = bytes && context.parse(bytes);
     if (parsed?.ok !== true || blocks.recentlyFinal.has(parsed.transaction.hash) || context.batches.has(parsed.transaction.hash)) continue;
     if (!pool.add(parsed.transaction).ok) continue;
-    sealing.freeWaiting.add(parsed.transaction.hash);
+    context.freeWaiting.add(parsed.transaction.hash);
     context.republisher.note(parsed.transaction.hash, context.nowMs);
     transactions.push(parsed.transaction.bytes);
   }
@@ -36,12 +36,12 @@ export function advanceDuties(context: Context): void {
 }
 
 /** A transaction that is no longer free would wait for ever, and look like work. */
-function dropLateTransactions({ sealing, pool, application, outbox }: Context): void {
-  for (const hash of sealing?.freeWaiting ?? []) {
+function dropLateTransactions({ freeWaiting, pool, application, outbox }: Context): void {
+  for (const hash of freeWaiting) {
     const transaction = pool.get(hash);
     const checked = transaction && application.check(transaction);
     if (checked?.ok === true) continue;
-    sealing?.freeWaiting.delete(hash);
+    freeWaiting.delete(hash);
     pool.remove([hash]);
     if (checked !== undefined) outbox.effects.push({ type: "dropped", hash, refusal: checked.refusal });
   }

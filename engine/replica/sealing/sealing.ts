@@ -98,8 +98,6 @@ export interface Sealing extends SealingOptions {
   isNewEntry: boolean;
   /** Key generation messages that wait in the open pool, by validator. */
   readonly keygenWaiting: Map<ValidatorIndex, Set<TransactionHash>>;
-  /** MK41: free transactions that wait in the open pool. */
-  readonly freeWaiting: Set<TransactionHash>;
   /** Messages of a handover from validators that have executed more than we have: the last of each, by its key. */
   readonly earlyMessages: Map<string, ParsedTransaction>;
 }
@@ -133,7 +131,6 @@ export function createSealing(
     isNewOpening: false,
     isNewEntry: false,
     keygenWaiting: new Map(),
-    freeWaiting: new Set(),
     earlyMessages: new Map(),
   };
 }

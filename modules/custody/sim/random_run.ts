@@ -1,0 +1,206 @@
+/** A seeded run of customers, witnesses and failures on both chains. CU14 and the model are checked after every step. In the end the
+ *  failures stop, and every deposit must be applied and every withdrawal paid. */
+
+import { slotsOf } from "../../../simulator/modules/slots.ts";
+import { createStream, type Stream } from "../../../simulator/trace/streams.ts";
+import { operation } from "../../../simulator/workload/traffic.ts";
+import { assert } from "../../../types/assert.ts";
+import type { AccountId } from "../../../types/ids.ts";
+import { moduleAccountOf } from "../../../types/modules/table_layout.ts";
+import { FEE_ACCOUNT } from "../../../types/transactions/transaction.ts";
+import { evict } from "../../rent/sim/slots.ts";
+import { custody } from "../api.ts";
+import type { LogEntry } from "../wire/log.ts";
+import { NOBODY } from "../wire/terms.ts";
+import { DOLLAR, FEE_ASSET, idOf, RENT } from "./chain.ts";
+import { reportOf } from "./witness.ts";
+import { addressNamed, CustodyWorld, VENUE, witnessNamed } from "./world.ts";
+
+export const STEPS_OF_SEED = 200;
+
+const CUSTOMERS = ["ann", "bob", "cat", "dan"].map(idOf);
+const ODD_ACCOUNTS = [NOBODY, moduleAccountOf(custody.id), FEE_ACCOUNT, "f".repeat(64)];
+
+/** Throws at the first violation. Returns the names of the module's events, and "diverged" if its log was ever false. */
+export function runSeed(seed: number, steps = STEPS_OF_SEED): ReadonlySet<string> {
+  const run = new Run(createStream(seed, "custody run"));
+  const { world, stream } = run;
+  const drawn = Object.entries(WEIGHTS).flatMap(([name, weight]) => new Array<keyof typeof WEIGHTS>(weight).fill(name as never));
+  const seen = new Set<string>();
+  // No reorganisation reverts this one, so the venue can always pay for a plan.
+  world.deposit(VENUE, 100n * DOLLAR);
+  for (let step = 0; step < steps; step++) {
+    run[stream.pick(drawn)]();
+    world.check();
+    if (world.hasDiverged) seen.add("diverged");
+    for (const { module, event } of world.chain.last?.moduleEvents ?? [])
+      if (module === custody.id) seen.add(Object.keys(custody.events)[event] as string);
+  }
+  run.settle();
+  return seen;
+}
+
+const WEIGHTS = {
+  deposit: 12,
+  finalize: 6,
+  report: 24,
+  lie: 3,
+  misleadQuorum: 1,
+  reorganise: 2,
+  withdraw: 10,
+  sign: 8,
+  relay: 8,
+  send: 4,
+  evict: 1,
+  restart: 1,
+  changeWitnesses: 1,
+  repair: 5,
+} as const;
+
+class Run {
+  readonly world = new CustodyWorld();
+  readonly stream: Stream;
+  #witnessesMade = 4;
+
+  constructor(stream: Stream) {
+    this.stream = stream;
+  }
+
+  deposit(): void {
+    const { stream, world } = this;
+    world.contract.tokenFee = stream.pick([0n, 0n, 30n]);
+    const account = stream.chance(0.1) ? stream.pick(ODD_ACCOUNTS) : stream.pick(CUSTOMERS);
+    world.contract.deposit(account, stream.chance(0.2) ? BigInt(stream.between(31, 2_000)) : BigInt(stream.between(5, 500)) * DOLLAR);
+  }
+
+  finalize(): void {
+    this.world.contract.finalize();
+  }
+
+  /** Two witnesses in one block, whose providers and nodes may lag. One that was killed sends its transaction twice. */
+  report(): void {
+    const { stream, world } = this;
+    const { chain, contract } = world;
+    const sent = stream.shuffled(world.settings.witnesses).slice(0, 2);
+    const transactions = sent.flatMap((witness) => {
+      const seen = contract.log.slice(0, Math.max(0, contract.finalized - stream.pick([0, 0, 0, 1, 3])));
+      const message = reportOf(chain.ledger, witness, seen, stream.pick([0, 0, 2]));
+      return message === undefined ? [] : [chain.sign(witness.account, message.slots, message.nonce)];
+    });
+    chain.execute(transactions);
+    if (stream.chance(0.2)) for (const { code } of chain.execute(transactions).receipts) assert(code !== 0, "CU5: nothing is free twice");
+  }
+
+  /** The provider of one witness lies. */
+  lie(): void {
+    const { world } = this;
+    const { count } = world.state;
+    world.report(this.stream.pick(world.settings.witnesses), this.#falseLog());
+    assert(world.state.count === count, "CU3: one liar credits nothing");
+  }
+
+  misleadQuorum(): void {
+    const seen = this.#falseLog();
+    for (const witness of this.world.settings.witnesses) this.world.report(witness, seen);
+  }
+
+  /** It may revert finalized blocks. Most deposits are then included again, in another order. */
+  reorganise(): void {
+    const { stream } = this;
+    const { contract } = this.world;
+    const floor = stream.chance(0.5) ? contract.finalized : Math.max(1, contract.finalized - 4);
+    const reverted = contract.reorganise(stream.between(floor, contract.log.length));
+    contract.tokenFee = 0n;
+    for (const { kind, subject, amount } of stream.shuffled(reverted))
+      if (kind === "deposit" && stream.chance(0.7)) contract.deposit(subject, amount);
+  }
+
+  withdraw(): void {
+    const { stream, world } = this;
+    const account = stream.pick(CUSTOMERS);
+    world.withdraw(account, ((world.chain.balanceOf(account) ?? 0n) * BigInt(stream.between(0, 11))) / 10n);
+  }
+
+  sign(): void {
+    const { stream, world } = this;
+    world.sign(world.settings.witnesses.filter(() => stream.chance(0.8)));
+  }
+
+  /** It also replays what was requested or paid already, and the token blocks an address for a while. */
+  relay(): void {
+    const { stream, world } = this;
+    world.contract.blacklist.clear();
+    if (stream.chance(0.3)) world.contract.blacklist.add(addressNamed(stream.pick(CUSTOMERS)));
+    for (const record of world.open) if (stream.chance(0.8)) world.request(record);
+    for (const id of [...world.contract.pending.keys()]) if (stream.chance(0.7)) world.pay(id);
+  }
+
+  /** Transfers, which also fund witnesses and burn money, retries, and the closing of an account. */
+  send(): void {
+    const { stream, world } = this;
+    const others = [...CUSTOMERS, moduleAccountOf(custody.id), ...world.settings.witnesses.map(({ account }) => account)];
+    const [account, asset] = [stream.pick(others), FEE_ASSET];
+    const choices = [
+      [operation("openAccount", { account, asset }), operation("transfer", { account, asset, amount: DOLLAR })],
+      slotsOf(custody, "retry", { account }),
+      [operation("closeAccount", { account: VENUE, asset })],
+    ];
+    world.chain.send(stream.pick(CUSTOMERS), stream.pick(choices));
+  }
+
+  evict(): void {
+    const { chain, settings } = this.world;
+    const witnesses = settings.witnesses.map(({ account }) => account);
+    const balancesOf = (): string => witnesses.map((account) => chain.balanceOf(account)).join();
+    const before = balancesOf();
+    chain.timeMs += 200 * RENT.dayMs;
+    chain.send(VENUE, evict([...CUSTOMERS, ...witnesses].map((account) => ({ account, asset: FEE_ASSET }))));
+    assert(balancesOf() === before, "CU5: rent evicts no witness");
+  }
+
+  restart(): void {
+    this.world.chain.restart();
+  }
+
+  changeWitnesses(): void {
+    const { stream, world } = this;
+    const kept = stream.shuffled(world.settings.witnesses).slice(0, stream.between(1, 4));
+    world.setWitnesses([...kept, witnessNamed(`witness ${++this.#witnessesMade}`)]);
+  }
+
+  repair(): void {
+    if (this.world.hasDiverged) this.world.repair();
+  }
+
+  settle(): void {
+    const { world } = this;
+    const { contract, chain } = world;
+    contract.blacklist.clear();
+    // A witness that was misled pays to change its votes.
+    for (const { account } of world.settings.witnesses) this.#fund(account);
+    this.repair();
+    world.catchUp();
+    world.relay();
+    world.check();
+    assert(world.state.count === contract.log.length && !world.hasDiverged, "CU4: the log never stalls");
+    assert(world.open.length === 0, "CU12: every withdrawal is paid in the end");
+    chain.restart();
+  }
+
+  #fund(account: AccountId): void {
+    const key = { account, asset: FEE_ASSET };
+    this.world.chain.send(VENUE, [operation("openAccount", key), operation("transfer", { ...key, amount: DOLLAR })]);
+  }
+
+  /** It follows the true log up to the module's count. A lie is never told twice, so liars at different times do not add up to a quorum. */
+  #falseLog(): readonly LogEntry[] {
+    const { stream, world } = this;
+    const record = stream.pick([...world.open, undefined]);
+    const unique: LogEntry = { kind: "deposit", subject: stream.pick(CUSTOMERS), amount: BigInt(stream.uint32()) };
+    const further: readonly LogEntry[] = [
+      { kind: "deposit", subject: stream.pick(CUSTOMERS), amount: 2n ** stream.pick([96n, 128n, 255n]) },
+      { kind: "payment", subject: record?.id ?? idOf("no withdrawal"), amount: (record?.amount ?? DOLLAR) + stream.pick([0n, 0n, 1n]) },
+    ];
+    return [...world.contract.log.slice(0, world.state.count), unique, ...further.filter(() => stream.chance(0.6))];
+  }
+}

@@ -1,0 +1,18 @@
+/** Seeded runs against the model of the EVM side. Seeds may be given as arguments. */
+
+import t from "tap";
+import { custody } from "../api.ts";
+import { runSeed } from "../sim/random_run.ts";
+
+const given = process.argv.slice(2).map(Number).filter(Number.isInteger);
+
+t.test("CU14: under reorganisations, lying providers and repairs, the contract covers the books at every step", async (t) => {
+  const seen = new Set<string>();
+  for (const seed of given.length > 0 ? given : [1, 2, 3, 4]) {
+    t.doesNotThrow(() => {
+      for (const name of runSeed(seed)) seen.add(name);
+    }, `seed ${seed}`);
+  }
+  const missed = ["diverged", ...Object.keys(custody.events)].filter((name) => !seen.has(name));
+  if (given.length === 0) t.same(missed, []);
+});
